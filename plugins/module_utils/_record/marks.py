@@ -81,7 +81,7 @@ MARKS = {
 _SETTINGS = ("config.json", "checks.json", "notify.json", "fencing.json", "fencing-ca.pem", "fence-devices.json")
 _PROGRAM_TREES = (
     "/usr/lib/cloudvip", "/var/lib/cloudvip", "/var/lib/cloudvip-notify", "/run/cloudvip", "/run/crm/cloudvip",
-    "/run/cloudvip-notify",
+    "/run/cloudvip-notify", "/dev/shm/cloudvip",
 )  # fmt: skip
 _CLUSTER_STATE = (
     "/etc/corosync/qdevice/net",

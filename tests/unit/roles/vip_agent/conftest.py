@@ -15,6 +15,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from cloudvip.base.fitness import Fitness
 from cloudvip.base.model import Outcome
 from cloudvip.base.netdev import Netdev
 from cloudvip.base.state import State
@@ -151,7 +152,7 @@ class Bench:
 
     def meet_a_better_peer(self):
         """Let vr2 seem able to serve whatever this node cannot."""
-        self.mover.better_peers = lambda *_: "vr2"
+        self.mover.ask_peers = lambda *_: {"vr2": Fitness()}
 
     def pending(self):
         """Return the cause of each pending VIP of the group `main`, by address."""

@@ -7,6 +7,7 @@ import time
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.config import agent_config
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.review import vip_model
 from cloudvip.base.clock import Clock
+from cloudvip.base.fitness import Fitness
 from cloudvip.base.netdev import Netdev
 from cloudvip.base.state import State
 from cloudvip.core.mover import Mover
@@ -75,7 +76,7 @@ class ScriptedNode:
             file.chmod(0o700)
 
     def meet_a_better_peer(self):
-        self.mover.better_peers = lambda *_: "n2"
+        self.mover.ask_peers = lambda *_: {"n2": Fitness()}
 
     def assign(self, vip, owner):
         (self.provider / vip).write_text(f"{owner}\n")

@@ -6,6 +6,7 @@ import json
 import pytest
 from cloudvip.base.clock import Deadline
 from cloudvip.base.findings import Level
+from cloudvip.base.fitness import Fitness
 from cloudvip.base.model import Outcome
 from cloudvip.base.netdev import Netdev
 from cloudvip.base.state import State
@@ -107,7 +108,7 @@ def test_a_deleted_route_or_elastic_ip_does_not_fail_a_claim_and_is_not_retried_
 
 
 def test_a_403_from_ec2_fails_a_claim_unless_a_read_confirms_that_the_elastic_ip_is_deleted(pair, account):
-    pair.n2.better_peers = lambda *_: "n1"
+    pair.n2.ask_peers = lambda *_: {"n1": Fitness()}
     account.fault(effect="status", status=403, path="AssociateAddress")
     assert pair.n2.claim("main", 30).outcome is Outcome.FAILED
 
@@ -116,7 +117,7 @@ def test_a_403_from_ec2_fails_a_claim_unless_a_read_confirms_that_the_elastic_ip
 
 
 def test_a_claim_fails_on_a_full_interface_so_that_another_node_can_try(pair, account):
-    pair.n2.better_peers = lambda *_: "n1"
+    pair.n2.ask_peers = lambda *_: {"n1": Fitness()}
     account.fault(effect="status", status=400, code="PrivateIpAddressLimitExceeded", path="Assign")
 
     assert pair.n2.claim("main", 30).outcome is Outcome.FAILED
@@ -208,7 +209,7 @@ def test_in_a_split_with_pacemaker_the_vips_stay_with_the_node_that_claimed_last
 def test_a_node_that_has_fenced_its_peer_takes_back_the_vips_that_the_peer_claimed_last(pair):
     pair.n2.claim("main", 30)
     pair.n1.claim("main", 30)
-    pair.n2.state.write("has-fenced", {"at": pair.clock.now()})
+    pair.n2.state.write("has-fenced", {"at": pair.clock.monotonic()})
 
     audit(pair.n2, "main", 25, True, lambda: {"n1": 1})
 

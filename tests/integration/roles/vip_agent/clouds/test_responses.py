@@ -12,6 +12,7 @@ import pytest
 from cloudvip.base.clock import Deadline
 from cloudvip.base.errors import CloudError
 from cloudvip.base.findings import Level
+from cloudvip.base.fitness import Fitness
 from cloudvip.base.model import Outcome
 from cloudvip.clouds.aws.fencing import AwsFenceDriver
 from cloudvip.core.audit import audit
@@ -57,7 +58,7 @@ def claim(mover, placement):
     A claim may fail only for lack of credentials, and must then change nothing.
     """
     before = {"outcome": Outcome.FAILED, "local": local(mover), "cloud": placement()}
-    mover.better_peers = lambda *_: "a peer"
+    mover.ask_peers = lambda *_: {"a peer": Fitness()}
     result = mover.claim("main", 20)
     assert result.outcome is Outcome.SUCCESS or "metadata" in result.reason or "federation" in result.reason, result
     return Observation({"outcome": result.outcome, "local": local(mover), "cloud": placement()}, before, result.reason)

@@ -13,7 +13,7 @@ from cloudvip.cli.handlers import Invocation, run_reset_damping
 from cloudvip.core.audit import audit
 from cloudvip.engines.engine import EngineStatus
 from cloudvip.engines.pacemaker import unit as unit_agent
-from cloudvip.policy.claim_review import ClaimReview
+from cloudvip.policy.claim_review import ask_api
 from cloudvip.report.doctor import doctor
 from cloudvip.report.history import HistoryWriter
 from cloudvip.report.metrics import metrics
@@ -112,17 +112,17 @@ def test_after_a_failed_claim_is_reset_a_cancelled_claim_leaves_the_vip_group_re
 def test_a_recorded_claim_failure_is_cleared_when_the_api_returns_only_if_an_api_outage_caused_it(
     scripted, was_unreachable
 ):
-    mover, review = scripted.mover, ClaimReview(scripted.mover, scripted.config)
+    mover = scripted.mover
     scripted.install(claim=READ_ONLY, **({"locate": "exit 1"} if was_unreachable else {}))
     scripted.meet_a_better_peer()
     mover.claim("main", 5)
-    review.review()
+    ask_api(mover, scripted.config, "main")
 
     scripted.install()
     scripted.clock.sleep(60)
 
     assert verdict(mover).has_failed_before is not was_unreachable
-    review.review()
+    ask_api(mover, scripted.config, "main")
     assert (mover.evidence("tried-claim-main") is None) is was_unreachable
 
 

@@ -12,7 +12,7 @@ def pending(bench, seconds):
     mover, config = bench.mover, bench.mover.config()
     work = Work(Deadline(bench.clock, seconds), str, {})
     (reason,) = {*reconcile(mover, config, "main", config.groups["main"].vips, mover.netdev.read(), work).values()}
-    return reason
+    return reason[:2]
 
 
 def test_vips_for_which_a_slow_api_has_left_no_time_have_not_been_refused(bench):

@@ -1,16 +1,31 @@
 """Draw a cluster, and the faults of its nodes. All times are in seconds."""
 
+import math
 import random
 from typing import NamedTuple
 
 MISSING, NO_CARRIER, NO_ADDRESS = "lacks the interface", "has no carrier on", "cannot add"
 REFUSED, API_DOWN, API_HANGS, API_LOSES = "is refused", "gets 503", "gets no answer", "loses the answers of its moves"
 CHECK, DEAD, SPLIT = "fails its check", "is off", "is cut off from its peers"
-LINKS, OF_API = (MISSING, NO_CARRIER), (API_DOWN, API_HANGS, API_LOSES)
+API_SLOW, DELETED = "waits 10 s for each answer", "has lost the cloud's object of"
+LINKS, OF_API = (MISSING, NO_CARRIER), (API_DOWN, API_HANGS, API_LOSES, API_SLOW)
+# Defects, which by themselves cost no client anything.
+NO_HEALTH, FROZEN_HEALTH, SLOW_HEALTH = (f"has a {each} health service" for each in ("stopped", "frozen", "slow"))
+FULL, READ_ONLY, DAMAGED, KEEPS_RUN = "has a full /run", "has a read-only /run", "finds in its files", "keeps /run"
+COMMAND, CLOCK, OLD_FAILURE = "cannot run", "has a clock that is off by", "has once failed to start its services"
+FINDING, FLAW = "has doctor's finding", "has the flaw"
+SILENT = (NO_HEALTH, FROZEN_HEALTH, SLOW_HEALTH)
+_SUBJECTS = {
+    DAMAGED: ("", "{", "[1]"),
+    COMMAND: ("ip", "systemd-run", "crm_node", "crm_mon", "attrd_updater", "cibadmin"),
+    FINDING: ("failure", "defect", "timeout", "port", "routing"),
+    FLAW: ("stale", "behind", "unsynced", "failed", "suspect", "flapping", "unproven"),
+}
+_DEFECTS = (*SILENT, NO_HEALTH, FULL, FULL, READ_ONLY, KEEPS_RUN, CLOCK, CLOCK, OLD_FAILURE, *_SUBJECTS, *_SUBJECTS)
 # The interface that carries the heartbeat and the calls of the API.
 FIRST = "eth0"
-# When the first fault begins, and the length of a phase in which the cluster has to come to rest.
-START, LONG = 30, 170
+# When defects and the first fault begin, and the length of a phase in which the cluster has to come to rest.
+EARLIER, START, LONG = 20, 30, 170
 
 
 class Vip(NamedTuple):
@@ -20,7 +35,10 @@ class Vip(NamedTuple):
 
 
 class Fault(NamedTuple):
-    """subject: an interface or a VIP's address. status: the cloud's answer; with 404, it refuses reads too."""
+    """subject: an interface or a VIP's address.
+
+    status: the cloud's answer (with 404, it refuses reads too), a clock's error in seconds, or 1 if a command hangs.
+    """
 
     kind: str
     nodes: tuple
@@ -42,6 +60,7 @@ class Case(NamedTuple):
     faults: tuple
     served: tuple = ()
     cloud: str = "oci"
+    defects: tuple = ()
 
     @property
     def groups(self):
@@ -49,15 +68,16 @@ class Case(NamedTuple):
 
     @property
     def changes(self):
-        """The times at which a fault begins or ends."""
-        return sorted({at for fault in self.faults for at in (fault.since, fault.until)})
+        """The times at which a fault begins or ends, and those after the first at which a defect does."""
+        times = {at for fault in (*self.faults, *self.defects) for at in (fault.since, fault.until)}
+        return sorted(at for at in times if self.faults[0].since <= at < math.inf)
 
     def __str__(self):
         groups = (
             f"{name}{' with a service' * (name in self.served)}: {', '.join(vip.address for vip in vips)}"
             for name, vips in self.groups.items()
         )
-        return "\n".join([f"{len(self.nodes)} nodes in {self.cloud}", *groups, *map(str, self.faults)])
+        return "\n".join([f"{len(self.nodes)} nodes in {self.cloud}", *groups, *map(str, self.faults + self.defects)])
 
 
 def vip(interface, host=4, group="main"):
@@ -81,7 +101,21 @@ def draw(seed):
     order = [times[0], *rng.sample(times[1:], len(times) - 1)]
     spans = sorted(sorted(order[index : index + 2]) for index in range(0, len(order), 2))
     faults = tuple(_fault(rng, nodes, vips, cloud, *span) for span in spans)
-    return Case(nodes, vips, faults, tuple(name for name in names if rng.random() < 0.4), cloud)
+    served = tuple(name for name in names if rng.random() < 0.4)
+    defects = tuple(_defect(rng, nodes, times) for _ in range(rng.choice((0, 1, 1, 2, 3))))
+    return Case(nodes, vips, faults, served, cloud, defects)
+
+
+def _defect(rng, nodes, times):
+    """Draw a defect. Most have begun before the first fault, and many are never repaired."""
+    kind, since = rng.choice(_DEFECTS), rng.choice((0, EARLIER, EARLIER, rng.choice(times) + rng.choice((0.05, 2))))
+    since = since or (0 if kind == CLOCK else EARLIER)
+    until = rng.choice((math.inf, math.inf, since + 3, rng.choice([at for at in times if at > since] or [math.inf])))
+    chosen = rng.choice((nodes[:1], nodes[1:], nodes[1:2], nodes[-1:], nodes))
+    subject = rng.choice(_SUBJECTS.get(kind, [""]))
+    status = rng.choice({CLOCK: (-3e5, -120, -5, 5, 120, 3e5), COMMAND: (0, 1)}.get(kind, [0]))
+    # Without `ip`, a node can neither add nor remove an address, so somebody has to repair it.
+    return Fault(kind, chosen, since, min(until, since + 40) if subject == "ip" else until, subject, status)
 
 
 def _times(rng, count):
@@ -93,13 +127,13 @@ def _times(rng, count):
 
 def _fault(rng, nodes, vips, cloud, since, until):
     kinds = [*LINKS, *LINKS, NO_ADDRESS, CHECK, CHECK, DEAD, DEAD, SPLIT]
-    kind = rng.choice(kinds + [REFUSED, REFUSED, REFUSED, API_DOWN, *OF_API] * (cloud == "oci"))
-    is_shared = kind not in (CHECK, DEAD, SPLIT) and rng.random() < 0.4
+    kind = rng.choice(kinds + [REFUSED, REFUSED, REFUSED, API_DOWN, *OF_API, DELETED] * (cloud == "oci"))
+    is_shared = kind == DELETED or (kind not in (CHECK, DEAD, SPLIT) and rng.random() < 0.4)
     some = rng.choice((nodes[:1], nodes[:1], rng.sample(nodes, 1), rng.sample(nodes, rng.randint(1, len(nodes)))))
     chosen, target = nodes if is_shared else tuple(sorted(some)), rng.choice(vips)
     if kind in LINKS:
         # Nobody can detach an instance's first interface.
         interface = FIRST if rng.random() < 0.05 else target.interface
         return Fault(NO_CARRIER if interface == FIRST else kind, chosen, since, until, interface)
-    subject = target.address if kind in (NO_ADDRESS, REFUSED) else ""
+    subject = target.address if kind in (NO_ADDRESS, REFUSED, DELETED) else ""
     return Fault(kind, chosen, since, until, subject, rng.choice((400, 404, 409)) if kind == REFUSED else 0)

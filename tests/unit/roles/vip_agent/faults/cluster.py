@@ -1,16 +1,21 @@
 """A simulated cluster, on which the agent's real code runs: the mover, the engine's part and the health service."""
 
+import contextlib
 import json
 import random
+from functools import partial
 from types import SimpleNamespace
 
 from cloudvip.core.config_file import parse
 from cloudvip.core.mover import Mover
+from cloudvip.engines.exchange import decode
 from cloudvip.engines.registry import ENGINES
 from cloudvip.policy import examiner, health
 from cloudvip.report import doctor
 
 from tests.unit.roles.vip_agent.faults.cases import CHECK, DEAD, SPLIT
+from tests.unit.roles.vip_agent.faults.disk import os_module
+from tests.unit.roles.vip_agent.faults.machinery import HEALTH, Machinery
 from tests.unit.roles.vip_agent.faults.network import Cloud, PlainNetwork
 from tests.unit.roles.vip_agent.faults.node import Node, netlink_module
 from tests.unit.roles.vip_agent.supervision.simulation import Condition, Simulation
@@ -20,7 +25,7 @@ _BOOT_SECONDS = 5
 
 
 class Cluster:
-    """The nodes of a case. faults: those that last now.
+    """The nodes of a case. faults: the faults and defects that last now.
 
     answers: for each VIP, (time, whether its clients are served) for each change of that.
     turns: for each group, (time, node) whenever another node than the last one has begun a claim.
@@ -31,16 +36,17 @@ class Cluster:
         self.answers = {vip: [(0, False)] for vip in case.vips}
         self.turns, self._claimed = {group: [] for group in case.groups}, set()
         self.problems = []
-        self.nodes = [Node(self, name) for name in case.nodes]
+        self.nodes = [Node(self, name, directory) for name in case.nodes]
         self._by_name = {node.name: node for node in self.nodes}
         self.commands = {"ip": lambda *arguments: self.current().ip(*arguments), "systemctl": self._systemctl}
         self.commands["systemd-run"] = self._examine
         self._file = directory / "checks.json"
         self._file.write_text(json.dumps({"checks": [_CHECK]}))
+        self.machinery = Machinery(self)
         self._replace_system()
         self.network = Cloud(self) if case.cloud == "oci" else PlainNetwork(self)
         self.engine = engine(self)
-        for fault in case.faults:
+        for fault in case.faults + case.defects:
             self.simulation.after(fault.since, lambda fault=fault: self._change(fault, self.faults.append))
             self.simulation.after(fault.until, lambda fault=fault: self._change(fault, self.faults.remove))
         for node in self.nodes:
@@ -61,18 +67,25 @@ class Cluster:
         simulation, current = self.simulation, self.current
         configs = {node: parse(node.config(), "config.json") for node in self.nodes}
         threading, jitter = SimpleNamespace(Condition=lambda: Condition(simulation)), random.Random(0)
-        steps = doctor.links.examine, vars(doctor)["_checks"], vars(doctor)["_cloud"], doctor.claims.examine
+        serving = doctor.links.examine, self.machinery.examine
+        steps = *serving, vars(doctor)["_checks"], vars(doctor)["_cloud"], doctor.claims.examine
+        decoded = {}
+
+        def decode_once(message, groups):
+            # Most messages repeat the previous one.
+            return decoded.get(message) or decoded.setdefault(message, decode(message, groups))
+
         for name, fake in {
-            "base.clock.time": simulation,
             "base.clock.Clock.uniform": lambda _, low, high: jitter.uniform(low, high),
             "base.clock.StallGuard.__enter__": lambda guard: guard,
             "base.clock.StallGuard.stalled": lambda _: "",
             "base.crash.report": _raise,
-            "base.crash.start_thread": lambda work, _on_crash=None: current().spawn(work),
+            "base.crash.start_thread": self._start_thread,
             "base.netlink.select": SimpleNamespace(select=lambda *arguments: current().select(*arguments)),
             "base.netlink.socket": netlink_module(current),
             "base.process.detach": lambda work: current().spawn(work),
-            "base.process.run": lambda argv, data=b"", **_: self.commands[argv[0]](list(argv), data),
+            "base.process.run": self.machinery.run,
+            "base.state.os": os_module(current),
             "base.systemd.time": simulation,
             "base.systemd.notify": lambda _: None,
             "base.systemd.Unit.forbid": lambda *_: None,
@@ -88,7 +101,10 @@ class Cluster:
             "core.node.State": lambda *_, **__: current().durable,
             "engines.services.threading": threading,
             "engines.worker.threading": threading,
-            "policy.fitness.SERVING": steps[:1],
+            "engines.keepalived.exchange.decode": decode_once,
+            "engines.pacemaker.exchange.decode": decode_once,
+            "policy.health.Upkeep": lambda *_: SimpleNamespace(step=lambda *_: None),
+            "policy.fitness.SERVING": serving,
             "policy.health.active_engine": lambda _: ENGINES[self.engine.name],
             "policy.health.is_playbook_running": lambda _: False,
             "report.doctor._STEPS": steps,
@@ -98,11 +114,17 @@ class Cluster:
         }.items():
             self.patch(name, fake)
 
+    def _start_thread(self, work, on_crash=None):
+        is_vital = on_crash and self.simulation.process.unit
+        return self.current().spawn(partial(self.machinery.supervise, work) if is_vital else work, is_thread=True)
+
     def _run_checks(self, checks, _seconds=None):
         return {check.name: "connection refused" for check in checks if self.current().has(CHECK)}
 
     def _systemctl(self, argv, _data):
         node, arguments = self.current(), [each for each in argv[1:] if each != "--"]
+        if arguments[-1] == "keepalived.service":
+            return self.commands["keepalived"](node) or b""
         if arguments[0] == "start":
             # A program that binds its VIPs would exit. An interface may just have gone, which the next monitor mends.
             vips = self.case.groups[arguments[-1].removesuffix(".service")]
@@ -114,13 +136,14 @@ class Cluster:
     def _examine(self, argv, _data):
         def run():
             self.simulation.sleep(1)
-            examiner.write_verdict(self.mover(), argv[argv.index("--verdict") + 1], "--readiness" in argv)
+            with contextlib.suppress(OSError):
+                examiner.write_verdict(self.mover(), argv[argv.index("--verdict") + 1], "--readiness" in argv)
 
         self.current().spawn(run)
 
     def _boot(self, node):
         node.is_on = True
-        node.spawn(lambda: health.watch(self.mover()))
+        self.machinery.start(node, HEALTH, lambda: health.watch(self.mover()))
         self.engine.boot(node)
 
     def begin(self, fault):
@@ -134,6 +157,7 @@ class Cluster:
         self.simulation.log("", f"{'BEGINS' if fault in self.faults else 'ENDS'}: {fault}")
         for node in (self._by_name[name] for name in fault.nodes):
             node.fault_changed(fault)
+            self.machinery.changed(node, fault)
             if node.has(DEAD):
                 node.power_off()
             elif fault.kind == DEAD:
@@ -145,12 +169,20 @@ class Cluster:
         if not (node.is_on or node.has(DEAD)):
             self._boot(node)
 
+    def has_had(self, node, since, kinds, subject=None):
+        """Return whether a node has had a fault or defect of one of these kinds at any time since then."""
+        return any(
+            each.kind in kinds and subject in (None, each.subject) and node.name in each.nodes
+            for each in self.case.faults + self.case.defects
+            if each.since <= self.simulation.now and since <= each.until
+        )
+
     def side(self, node):
         """Return a value that is equal for the nodes on one side of all splits."""
         return [node.name in fault.nodes for fault in self.faults if fault.kind == SPLIT]
 
     def holders(self, group):
-        return [node for node in self.nodes if node.state.has_claim(group)]
+        return [node for node in self.nodes if node.is_on and node.state.has_claim(group)]
 
     def answerer(self, vip):
         """Return the node whose kernel answers for a VIP, or None."""

@@ -1,7 +1,5 @@
 """A model of keepalived with the profile `balanced`. The real consumer reads its state changes."""
 
-import io
-import json
 from types import SimpleNamespace
 
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.keepalived.instances import keepalived_instances
@@ -21,7 +19,11 @@ class _Instance:
         self.node, self.group, self.planned, self.state, self.timer = node, planned["name"], planned, "", []
 
     def weight(self, prefix):
-        return self.node.state.read(prefix + self.group) or 0
+        """Return the number in a track file. keepalived takes anything else for 0."""
+        try:
+            return int((self.node.run / f"{prefix}{self.group}.json").read_text())
+        except (OSError, ValueError):
+            return 0
 
     @property
     def priority(self):
@@ -39,9 +41,6 @@ class _Consumer(Consumer):
     def __init__(self, mover, lines):
         super().__init__(mover, keepalived="/nonexistent")
         self._lines = lines
-
-    def open(self):
-        pass
 
     def _read(self):
         lines, self._lines[:] = list(self._lines), []
@@ -66,17 +65,27 @@ class Keepalived:
             "exchange.router_ids": dict,
             "steering.listen": self._listen,
             "adverts.listen": self._listen,
-            "fault.open": lambda path, **_: io.StringIO(json.dumps(current().state.read(path[10:-5]))),
+            "consumer.os": SimpleNamespace(mkfifo=lambda *_: None, open=lambda *_: 0, O_RDONLY=0, O_NONBLOCK=0),
             "ping.answers_elsewhere": self._ping,
         }.items():
             cluster.patch("engines.keepalived." + name, fake)
+        cluster.commands["keepalived"] = self._restart
         cluster.patch("engines.keepalived.engine.KeepalivedEngine.preempts", lambda _: False)
 
     def boot(self, node):
         self._lines[node], self._polling[node] = [], []
+        self._cluster.machinery.start(node, "vrrp", lambda: _Consumer(self._cluster.mover(), self._lines[node]).run())
+        self._start(node)
+
+    def _restart(self, node):
+        for each in self._instances.get(node, ()):
+            self._leave(each, "STOP")
+        self._start(node)
+        self._elect()
+
+    def _start(self, node):
         planned = keepalived_instances(self._model(), node.name, _ADVERT, _ADVERTS)
         self._instances.pop(node, None)
-        node.spawn(lambda: _Consumer(self._cluster.mover(), self._lines[node]).run())
 
         def start():
             self._simulation.sleep(_START_DELAY)
@@ -128,10 +137,7 @@ class Keepalived:
             is_down = not all(map(each.node.has_link, (FIRST, *each.planned.get("tracked", ()))))
             is_faulty = is_down or each.node in self._failing or each.weight("weight-") or each.weight("address-")
             if is_faulty and each.state != "FAULT":
-                # A master says goodbye with the priority 0, after which the backups wait only for their skew time.
-                for backup in self._peers(each, "BACKUP") if each.state == "MASTER" else ():
-                    self._await_master(backup, backup.skew)
-                self._enter(each, "FAULT")
+                self._leave(each, "FAULT")
             elif not is_faulty and each.state in ("", "FAULT"):
                 self._enter(each, "BACKUP")
         for each in (each for each in self._all() if each.state == "MASTER"):
@@ -144,6 +150,12 @@ class Keepalived:
                 each.timer.clear()
             elif not each.timer:
                 self._await_master(each, _ADVERT * _ADVERTS + each.skew)
+
+    def _leave(self, instance, state):
+        # A master says goodbye with the priority 0, after which the backups wait only for their skew time.
+        for backup in self._peers(instance, "BACKUP") if instance.state == "MASTER" else ():
+            self._await_master(backup, backup.skew)
+        self._enter(instance, state)
 
     def _await_master(self, instance, seconds):
         instance.timer.clear()
@@ -169,11 +181,13 @@ class Keepalived:
             self._simulation.wait(self._polling[node], 2)
 
     def _listen(self, routers, seconds):
-        own = [
-            each for each in self._instances[self._cluster.current()] if each.planned["virtual_router_id"] in routers
-        ]
-        self._simulation.sleep(_ADVERT if self._peers(own[0], "MASTER") else seconds)
-        senders = {each.planned["virtual_router_id"]: each.planned["source"] for each in self._peers(own[0], "MASTER")}
+        node, end, senders = self._cluster.current(), self._simulation.now + seconds, {}
+        while not senders and self._simulation.now < end:
+            self._simulation.sleep(_ADVERT)
+            masters = (
+                e.planned for e in self._all() if e.state == "MASTER" and e.node is not node and node.hears(e.node)
+            )
+            senders = {e["virtual_router_id"]: e["source"] for e in masters if e["virtual_router_id"] in routers}
         return Adverts(senders, senders)
 
     def _ping(self, addresses):

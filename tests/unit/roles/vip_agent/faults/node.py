@@ -1,17 +1,16 @@
 """A simulated node: its interfaces, its state files and its sockets."""
 
 import json
-import os
 import re
 import struct
 from types import SimpleNamespace
 
 from cloudvip.base.log import Log
 from cloudvip.base.process import ProcessError
-from cloudvip.base.state import BusyError, State
 from cloudvip.core.evidence import persist_evidence
 
-from tests.unit.roles.vip_agent.faults.cases import FIRST, LINKS, MISSING, NO_ADDRESS, NO_CARRIER
+from tests.unit.roles.vip_agent.faults.cases import FIRST, KEEPS_RUN, LINKS, MISSING, NO_ADDRESS, NO_CARRIER
+from tests.unit.roles.vip_agent.faults.disk import SimulatedState
 from tests.unit.roles.vip_agent.supervision.cases import Unit
 from tests.unit.roles.vip_agent.supervision.systemd import Systemd
 
@@ -21,72 +20,12 @@ _MESSAGE_TYPES = {LINK_EVENT: 16, ADDRESS_EVENT: 20}
 _IP = 0.004
 
 
-class MemoryState(State):
-    """State files and locks in memory. on_write: gets the name of each written file."""
-
-    def __init__(self, simulation, on_write=str):
-        super().__init__(os.devnull)
-        self._simulation, self._on_write = simulation, on_write
-        self._files, self._locked, self._marks, self.events = {}, set(), {}, []
-
-    def read(self, name):
-        return json.loads(self._files[name]) if name in self._files else None
-
-    def write(self, name, data):
-        self._files[name] = json.dumps(data)
-        self._on_write(name)
-
-    def remove(self, name):
-        if self._files.pop(name, None):
-            self._on_write(name)
-
-    def names(self):
-        return sorted(self._files)
-
-    def spool(self, folder, _name, data):
-        self.events.append(data)
-        self._on_write(folder)
-
-    def lock(self, group, wait=False):
-        while group in self._locked:
-            if not wait:
-                raise BusyError(f"{group} is locked")
-            self._simulation.sleep(0.01)
-        return _Lock(self._locked, self._marks, group)
-
-    def is_locked(self, group):
-        return group in self._locked
-
-    def mark_released(self, group):
-        self._marks[group] = object()
-
-    def has_claim(self, group):
-        return "claimed-" + group in self._files
-
-    def claimed_groups(self):
-        return sorted(name.removeprefix("claimed-") for name in self._files if name.startswith("claimed-"))
-
-
-class _Lock:
-    def __init__(self, locked, marks, group):
-        self._locked, self._marks, self._group, self._mark = locked, marks, group, marks.get(group)
-        locked.add(group)
-
-    def __enter__(self):
-        return self
-
-    def __exit__(self, *_):
-        self._locked.remove(self._group)
-
-    def released(self):
-        return "the group was released meanwhile" if self._marks.get(self._group) is not self._mark else ""
-
-
 class Socket:
     """A netlink socket, or a raw one that is connected to `peer`."""
 
     def __init__(self, node, peer=None):
         self._node, self.peer, self.groups, self.queue = node, peer, 0, []
+        self.unit = node.cluster.simulation.process.unit
         node.sockets.append(self)
 
     def bind(self, address):
@@ -98,7 +37,7 @@ class Socket:
     setsockopt = setblocking
 
     def close(self):
-        self._node.sockets.remove(self)
+        self._node.sockets = [each for each in self._node.sockets if each is not self]
 
     def send(self, message, _flags):
         if self._node.hears(self.peer):
@@ -114,10 +53,13 @@ class Socket:
 class Node(Log):
     """A node, which is also the log of its processes. addresses: the VIPs and marks on each interface."""
 
-    def __init__(self, cluster, name):
+    def __init__(self, cluster, name, directory):
         self.cluster, self.name, self._simulation = cluster, name, cluster.simulation
         self.interfaces = sorted({FIRST, *(vip.interface for vip in cluster.case.vips)})
-        self.durable = MemoryState(self._simulation)
+        self.run = directory / name
+        self.state = SimulatedState(self._simulation, self.run, self._written)
+        self.durable = SimulatedState(self._simulation, directory / f"{name}-disk")
+        self.durable.wipe()
         self.power_off()
 
     def power_off(self):
@@ -125,13 +67,18 @@ class Node(Log):
         self.is_on, self.sockets, self.selecting = False, [], []
         self.addresses = {name: set() for name in ("lo", *self.interfaces)}
         self._expiries = {}
-        self.state = MemoryState(self._simulation, self._written)
+        # As after a soft reboot.
+        if not self.has(KEEPS_RUN):
+            self.state.wipe()
         units = [Unit(name, ready_after=1) for name in self.cluster.case.served]
         self.systemd = Systemd(self._simulation, self.name, units, None)
         self.systemd.on_change = self.cluster.observe
 
-    def spawn(self, function):
-        return self._simulation.spawn(self.name, function)
+    def spawn(self, function, is_thread=False):
+        is_own = self._simulation.node == self.name
+        return self._simulation.spawn(
+            self.name, function, self._simulation.process.unit if is_own and is_thread else ""
+        )
 
     def _written(self, name):
         if name == "events":
@@ -142,7 +89,7 @@ class Node(Log):
             self.cluster.engine.file_written(name)
 
     def info(self, text):
-        self._simulation.log(self.name, re.sub(r" \w+_ms=\d+|operation=|group=|outcome=", "", text)[:170])
+        self._simulation.log(self.name, re.sub(r" \w+_ms=\d+|operation=|group=|outcome=", "", text)[:250])
 
     warning = info
 

@@ -12,6 +12,8 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker imp
 from cloudvip.base.process import ProcessError
 from cloudvip.engines.pacemaker import ocf
 
+from tests.unit.roles.vip_agent.faults.cases import COMMAND
+
 # Seconds until corosync has a new membership, until a booted node joins it, and until an agent's process has started.
 _TOKEN, _JOIN, _AGENT_START = 2, 5, 0.15
 # A failure expires at the scheduler's next run after its failure-timeout.
@@ -112,7 +114,11 @@ class Pacemaker:
     def _stop(self, resource):
         if resource.group in self._cluster.case.served:
             resource.node.systemd(["stop", resource.group], 10)
-        assert self._execute(resource, self._operations[1]), "a stop has failed"
+        # Without fencing, Pacemaker repeats a failed stop when the failure has expired.
+        while not self._execute(resource, self._operations[1]):
+            if not self._cluster.has_had(resource.node, self._simulation.now - 30, [COMMAND], "ip"):
+                self._cluster.problems.append((self._simulation.now, f"a stop has failed on {resource.node.name}"))
+            self._simulation.sleep(_BAN)
         resource.role, resource.has_failed = "Stopped", False
         self._reschedule()
 
@@ -132,7 +138,8 @@ class Pacemaker:
         resource.is_busy, end = True, self._simulation.now + timeout
         self._simulation.sleep(_AGENT_START)
         code = ocf.main(["vips", operation["name"]], environment, io.StringIO(), io.StringIO(), self._cluster.mover)
-        assert self._simulation.now <= end, f"the {operation['name']} has exceeded its timeout"
+        has_hung = self._cluster.has_had(resource.node, end - timeout, [COMMAND], "ip")
+        assert has_hung or self._simulation.now <= end, f"the {operation['name']} has exceeded its timeout"
         resource.is_busy = False
         self._simulation.wake(resource.idle)
         if code:

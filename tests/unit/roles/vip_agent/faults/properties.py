@@ -11,16 +11,20 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.statuses impo
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.verdict import judge
 from cloudvip.report.status import status
 
+from tests.unit.roles.vip_agent.faults import cases
 from tests.unit.roles.vip_agent.faults.cases import (
     API_LOSES,
     CHECK,
+    COMMAND,
     DEAD,
+    DELETED,
     FIRST,
     LINKS,
     LONG,
     NO_ADDRESS,
     OF_API,
     REFUSED,
+    SILENT,
     SPLIT,
 )
 from tests.unit.roles.vip_agent.faults.cluster import Cluster
@@ -35,6 +39,11 @@ FAILOVERS = {
     "pacemaker": {"link": 6.2, FIRST: 2.95, CHECK: 11.4, DEAD: 2.95},
 }
 _SERVICE_START = 1.1
+# The longest turn that fails; the longest wait for a peer that is silent; the least mean of turns that serve nothing.
+TURN, _ASKING, _PACE = 60, 2, 25
+# The defects that may hide from a holder what has become of a peer, or keep it from making a planned move.
+_HIDING = (*SILENT, COMMAND, cases.DAMAGED, cases.READ_ONLY)
+_DOUBTS = ("routing", "crm_mon")
 _SHOWN = 90
 
 
@@ -55,7 +64,10 @@ def play(case, engine, monkeypatch, directory):
             if ended - began >= LONG - 0.01:
                 after(ended - 0.01, partial(report, _served, began))
                 after(ended - 30, lambda: cluster.simulation.spawn("", partial(report, _honest)))
-        after(phases[0][1] - 0.01, partial(report, _first_fault))
+        vetoes = {group: _NoVeto(group) for group in case.groups}
+        for at in range(int(phases[0][0]), int(phases[-1][1]), 2):
+            after(at, lambda: [report(each.check) for each in vetoes.values()])
+        after(_end_of_first_fault(case) - 0.01, partial(report, _first_fault))
         after(phases[-1][1] - 0.01, partial(report, _whole_again))
         cluster.simulation.run(phases[-1][1])
     return cluster
@@ -95,7 +107,52 @@ def _lacks_heartbeat(cluster, node, group):
 def _usable(cluster):
     nodes = [node for node in cluster.nodes if node.has_link(FIRST)]
     has_quorum = cluster.engine.name != "pacemaker" or cluster.engine.has_quorum(nodes)
-    return [node for node in nodes if has_quorum and not node.has(CHECK)]
+    return [node for node in nodes if has_quorum and not node.has(CHECK) and not node.has(COMMAND, subject="ip")]
+
+
+def _may_be_held_down(cluster):
+    return (any(fault.kind == SPLIT for fault in cluster.faults) and _is_split(cluster)) or _has_died_in_a_split(
+        cluster
+    )
+
+
+def _has_defect(cluster, nodes, since, kinds, subject=None):
+    return any(cluster.has_had(node, since, kinds, subject) for node in nodes)
+
+
+class _NoVeto:
+    """If a group serves nothing, and a node could serve any of it, it is served within a minute for each failed turn.
+
+    No node waits for its turn for ever, unless two health services are silent: they rank the standbys.
+    """
+
+    def __init__(self, group):
+        self._group, self._since = group, {}
+
+    def check(self, cluster):
+        vips, now, holders = cluster.case.groups[self._group], cluster.simulation.now, cluster.holders(self._group)
+        is_exempt = any(cluster.answers[vip][-1][1] or cluster.answers[vip][-1][0] > now - 2 for vip in vips)
+        # Without `ip`, a holder cannot see its links, nor release its addresses.
+        is_exempt = is_exempt or _may_be_held_down(cluster) or _has_defect(cluster, holders, now, [COMMAND], "ip")
+        is_exempt = is_exempt or any(_is_misled(cluster, node, vip) for node in holders for vip in vips)
+        able = () if is_exempt else (n for n in _usable(cluster) if any(_could_serve(cluster, n, v) for v in vips))
+        self._since = {node: self._since.get(node, now) for node in able}
+        for node, since in self._since.items():
+            turns = [at for at, _name in cluster.turns[self._group] if at > since]
+            is_ranked = (
+                sum(cluster.has_had(each, since, (*SILENT, COMMAND, cases.READ_ONLY)) for each in cluster.nodes) < 2
+            )
+            if now > max([since, *turns]) + TURN or (is_ranked and len(turns) > 2 * len(cluster.nodes)):
+                yield f"No veto: {self._group} serves nothing, although {node.name} could since {since}"
+
+
+def _is_misled(cluster, node, vip):
+    """Return whether a node has had a VIP, and neither the cloud nor a peer can tell it that another has got it."""
+    is_unaware = vip.address in cluster.network.unnoticed or _has_defect(cluster, cluster.nodes, 0, _HIDING)
+    has_had_it = (node, vip.address) in cluster.network.deliveries
+    return (
+        has_had_it and is_unaware and not cluster.network.can_deliver(vip, node) and cluster.network.is_mute(vip, node)
+    )
 
 
 def _could_serve(cluster, node, vip):
@@ -108,12 +165,14 @@ def _cannot_know(cluster, node, vip):
     turn = max((at for at, name in cluster.turns[vip.group] if name == node.name), default=-1)
     refusals = (f for f in cluster.case.faults if f.kind in (REFUSED, NO_ADDRESS) and f.subject == vip.address)
     has_tried = any(node.name in each.nodes and 0 <= turn < each.until for each in refusals)
-    return has_tried or node.has(API_LOSES) or vip.address in cluster.network.unnoticed
+    is_doubtful = _has_defect(cluster, cluster.nodes, 0, _HIDING) or cluster.has_had(node, 0, [cases.OLD_FAILURE])
+    is_doubtful = is_doubtful or node.has(cases.FINDING, subject="routing")
+    return has_tried or is_doubtful or node.has(API_LOSES, cases.API_SLOW) or vip.address in cluster.network.unnoticed
 
 
 def _served(cluster, began):
     """The holder serves every VIP that it can, and no usable node could serve those and more."""
-    if (any(fault.kind == SPLIT for fault in cluster.faults) and _is_split(cluster)) or _has_died_in_a_split(cluster):
+    if _may_be_held_down(cluster):
         return
     for group, vips in cluster.case.groups.items():
         holders = [node for node in cluster.holders(group) if node.has_link(FIRST)]
@@ -128,13 +187,22 @@ def _served(cluster, began):
 
 
 def _calm(cluster, began):
-    """Each node gets at most one turn. The group then rests, which may be on a node that has had its turn."""
+    """Each node gets at most one turn, and the group rests. Only while nothing is served do the turns go on, slowly."""
     for group, turns in cluster.turns.items() if not _is_split(cluster) else ():
-        names = [name for at, name in turns if at > began]
-        if len(set(names[:-1])) < len(names[:-1]):
-            yield f"Calm: {group} has gone to {', '.join(names)}"
-        if turns and turns[-1][0] > began + RESTS_WITHIN:
+        recent = [(at, name) for at, name in turns if at > began]
+        costly = [(at, name) for at, name in recent if _was_served(cluster, group, at)]
+        names = [name for _at, name in costly]
+        is_rushed = len(recent) > 2 * len(cluster.nodes) + (cluster.simulation.now - began) / _PACE
+        if is_rushed or len(set(names[:-1])) < len(names[:-1]):
+            yield f"Calm: {group} has gone to {', '.join(name for _at, name in recent)}"
+        if costly and costly[-1][0] > began + RESTS_WITHIN:
             yield f"Calm: {group} does not rest"
+
+
+def _was_served(cluster, group, at):
+    """Return whether a VIP of a group was served shortly before a time."""
+    changes = ([each for each in cluster.answers[vip] if each[0] < at][-1] for vip in cluster.case.groups[group])
+    return any(is_up or then > at - 10 for then, is_up in changes)
 
 
 def _safe(cluster):
@@ -144,15 +212,24 @@ def _safe(cluster):
                 yield f"Safe: {node.name} holds {group} without the link of its heartbeat"
 
 
+def _end_of_first_fault(case):
+    return min([case.faults[0].until, *(each.since for each in case.faults[1:])])
+
+
 def failover(cluster):
     """Return the kind and the seconds of each failover after a first fault that only a group's holder has."""
     case = cluster.case
     fault = case.faults[0]
-    end = min([fault.until, *(each.since for each in case.faults[1:])])
+    end = _end_of_first_fault(case)
     kind = FIRST if fault.subject == FIRST else "link" if fault.kind in LINKS else fault.kind
     for group, vips in case.groups.items():
         holder = [name for at, name in cluster.turns[group] if at < fault.since][-1]
         is_hit = fault.kind in (CHECK, DEAD) or any(vip.interface == fault.subject for vip in vips)
+        is_lost = all(vip.interface == fault.subject for vip in vips)
+        # A remembered failure, or a defect that would cost the other VIPs, may keep a group that serves a part.
+        may_stay = _has_defect(cluster, cluster.nodes, 0, [cases.OLD_FAILURE]) and group in case.served
+        may_stay |= any(_has_defect(cluster, cluster.nodes, 0, [COMMAND, cases.FINDING], each) for each in _DOUBTS)
+        is_hit &= kind != "link" or is_lost or not may_stay
         if fault.nodes == (holder,) and is_hit and end - fault.since >= 20:
             changes = [[each for each in cluster.answers[vip] if each[0] < end][-1] for vip in vips]
             back = max(at if is_up else end for at, is_up in changes)
@@ -161,13 +238,17 @@ def failover(cluster):
 
 def _first_fault(cluster):
     """A fault of the holder alone fails over fast, and one that all nodes share costs the other VIPs no packet."""
-    fault = cluster.case.faults[0]
+    fault, nodes = cluster.case.faults[0], cluster.nodes
+    if _has_defect(cluster, nodes, fault.since - 30, [COMMAND], "ip"):
+        return
+    is_hidden = _has_defect(cluster, nodes, 0, _HIDING)
     for kind, seconds in failover(cluster):
-        if seconds > 1.1 * FAILOVERS[cluster.engine.name][kind]:
+        if seconds > 1.1 * FAILOVERS[cluster.engine.name][kind] + _ASKING * is_hidden:
             yield f"Fast: the failover has taken {seconds:.2f} s"
-    is_shared = fault.nodes == cluster.case.nodes and fault.kind in (*LINKS, NO_ADDRESS, REFUSED, *OF_API)
-    for vip in cluster.case.vips if is_shared and fault.subject != FIRST else ():
-        if vip.interface != fault.subject and (_up_since(cluster, vip) or fault.since) >= fault.since:
+    is_shared = fault.nodes == cluster.case.nodes and fault.kind in (*LINKS, NO_ADDRESS, REFUSED, DELETED, *OF_API)
+    for vip in cluster.case.vips if is_shared and fault.subject != FIRST and not is_hidden else ():
+        is_hit = vip.interface == fault.subject or (fault.kind, fault.subject) == (DELETED, vip.address)
+        if not is_hit and (_up_since(cluster, vip) or fault.since) >= fault.since:
             yield f"Calm: {vip.address} has lost packets"
 
 
@@ -198,6 +279,7 @@ def _honest(cluster):
         process.join()
     lines = judge(ClusterStatuses.of(answers, "drawn")).lines()
     for vip in lost:
-        wanted = " pending: " if cluster.holders(vip.group) else ""
+        is_deleted = cluster.has_had(cluster.nodes[0], 0, [DELETED], vip.address)
+        wanted = " pending: " if cluster.holders(vip.group) and not is_deleted else ""
         if not any(vip.address in line and wanted in line for line in lines):
             yield f"Honest: the verdict does not say why {vip.address} is not served: {lines}"

@@ -7,10 +7,8 @@ import random
 from types import SimpleNamespace
 
 from cloudvip.base.findings import failure
-from cloudvip.base.state import State
 from cloudvip.cli.targets import MoveTargets
 from cloudvip.core.config_file import parse
-from cloudvip.core.maintenance import Maintenance
 from cloudvip.engines.keepalived.exchange import VrrpHealthExchange
 from cloudvip.engines.move import move
 from cloudvip.engines.pacemaker.exchange import AttributeHealthExchange
@@ -108,8 +106,6 @@ class SteppedCluster(Cluster):
         self.controls = [Controls(self, node) for node in self.nodes]
         vars(self).update((each.name, each) for each in self.controls)
         self._connect_controls()
-        # Maintenance looks at its file itself.
-        self.patch("core.node.Maintenance", lambda run, _: Maintenance(run, State(str(directory / self.own().name))))
         self.run(_STARTED)
 
     def own(self):

@@ -1,12 +1,14 @@
 """One broken part costs only itself, with each engine. properties.py has the promises."""
 
+import math
+
 import pytest
 
 from tests.unit.roles.vip_agent.faults import cases
-from tests.unit.roles.vip_agent.faults.cases import LONG, START, Case, Fault, draw, vip
+from tests.unit.roles.vip_agent.faults.cases import EARLIER, LONG, START, Case, Fault, draw, vip
 from tests.unit.roles.vip_agent.faults.keepalived import Keepalived
 from tests.unit.roles.vip_agent.faults.pacemaker import Pacemaker
-from tests.unit.roles.vip_agent.faults.properties import check
+from tests.unit.roles.vip_agent.faults.properties import check, play
 from tests.unit.roles.vip_agent.supervision.examples import drawn
 
 ALL, ROUTED = ("n1", "n2", "n3"), (vip(0), vip(1), vip(2))
@@ -34,6 +36,40 @@ NAMED = {
     "the-survivors-vnics-are-full": (Fault(cases.REFUSED, ("n2", "n3"), START, END, POD2, 400), POWER_CUT),
     "no-node-can-add-an-address": (Fault(cases.NO_ADDRESS, ALL, START, END, POD2), POWER_CUT),
 }
+
+
+def defect(kind, nodes=("n2",), *details):
+    return Fault(kind, nodes, EARLIER, math.inf, *details)
+
+
+def broken_pair(vips, *defects, served=()):
+    """Return a pair whose holder loses the link eth1."""
+    return Case(ALL[:2], vips, (Fault(cases.NO_CARRIER, ("n1",), START, LATER, "eth1"),), served, defects=defects)
+
+
+def refused_standbys(for_a_while, for_good):
+    """Return three nodes whose holder dies while the cloud refuses the others."""
+    refusals = ((for_a_while, LATER - 80), (for_good, END))
+    faults = (Fault(cases.REFUSED, (node,), START, until, vip(1).address, 400) for node, until in refusals)
+    return Case(ALL, ONE, (*faults, Fault(cases.DEAD, ("n1",), START + 2, END)))
+
+
+ONE, SEVERAL = (vip(1),), (vip(0), vip(1))
+SECOND_DEFECTS = {
+    "an-old-failure-of-a-service": broken_pair(ONE, defect(cases.OLD_FAILURE), served=("main",)),
+    "a-stale-standby": broken_pair(SEVERAL, defect(cases.FLAW, ("n2",), "stale")),
+    "an-unfit-standby": broken_pair(SEVERAL, defect(cases.FINDING, ("n2",), "failure")),
+    "a-closed-port": broken_pair(SEVERAL, defect(cases.FINDING, ("n2",), "port")),
+    "a-stopped-health-service": broken_pair(SEVERAL, defect(cases.NO_HEALTH)),
+    "no-health-service-since-the-boot": broken_pair(SEVERAL, Fault(cases.NO_HEALTH, ("n2",), 0, math.inf)),
+    "a-busy-health-service": broken_pair(SEVERAL, defect(cases.SLOW_HEALTH)),
+    "a-full-holder": broken_pair(SEVERAL, defect(cases.FULL, ("n1",))),
+    "a-full-standby": broken_pair(SEVERAL, defect(cases.FULL)),
+    "read-only-nodes": broken_pair(ONE, defect(cases.READ_ONLY, ALL[:2])),
+    "the-cloud-relents-to-n2": refused_standbys("n2", "n3"),
+    "the-cloud-relents-to-n3": refused_standbys("n3", "n2"),
+    "a-slow-api": Case(ALL[:2], ONE, (Fault(cases.API_SLOW, ALL[:2], START, END), POWER_CUT)),
+}
 engines = pytest.mark.parametrize("engine", [Keepalived, Pacemaker], ids=lambda engine: engine.name)
 
 
@@ -44,11 +80,69 @@ def test_three_routers_serve_what_they_can(faults, engine, monkeypatch, tmp_path
 
 
 @engines
+@pytest.mark.parametrize("case", SECOND_DEFECTS.values(), ids=SECOND_DEFECTS)
+def test_a_second_defect_forbids_no_failover(case, engine, monkeypatch, tmp_path):
+    check(case, engine, monkeypatch, tmp_path)
+
+
+def lost_packets(cluster, *vips, since=START):
+    return [at for each in vips for at, is_up in cluster.answers[each] if at >= since and not is_up]
+
+
+@engines
+@pytest.mark.parametrize("cloud", ["oci", "none"])
+@pytest.mark.parametrize("command", ["", "crm_node", "crm_mon"])
+def test_a_try_that_nobody_takes_up_costs_the_served_vips_nothing(command, cloud, engine, monkeypatch, tmp_path):
+    faults = Fault(cases.DEAD, ("n2",), START, LATER), Fault(cases.NO_CARRIER, ("n1",), START + 20, LATER, "eth1")
+    case = Case(ALL[:2], SEVERAL, faults, ("main",), cloud, (defect(cases.COMMAND, ("n1",), command, 1),))
+
+    assert lost_packets(play(case, engine, monkeypatch, tmp_path), vip(0)) == []
+
+
+@engines
+@pytest.mark.parametrize("ahead", [120, -120])
+def test_a_former_holder_s_clock_costs_nothing_while_the_api_is_down(ahead, engine, monkeypatch, tmp_path):
+    faults = Fault(cases.CHECK, ("n1",), START, START + 20), Fault(cases.API_DOWN, ALL[:2], START + 20, LATER)
+    case = Case(ALL[:2], SEVERAL, faults, ("main",), defects=(Fault(cases.CLOCK, ("n1",), 0, math.inf, "", ahead),))
+
+    assert lost_packets(play(case, engine, monkeypatch, tmp_path), *SEVERAL, since=START + 20) == []
+
+
+@engines
+def test_a_silent_peer_with_the_same_defect_gets_one_try(engine, monkeypatch, tmp_path):
+    shared = Fault(cases.NO_CARRIER, ALL[:2], START, LATER, "eth1")
+    case = Case(ALL[:2], SEVERAL, (shared,), defects=(defect(cases.NO_HEALTH, ALL[:2]),))
+
+    assert [name for _at, name in play(case, engine, monkeypatch, tmp_path).turns["main"]] == ["n1", "n2", "n1"]
+
+
+@engines
+def test_the_last_holder_still_serves_in_an_outage_the_vip_that_its_peer_could_not_claim(engine, monkeypatch, tmp_path):
+    faults = (
+        Fault(cases.MISSING, ("n2",), START, END, "eth1"),
+        Fault(cases.CHECK, ("n1",), START + 10, START + 60),
+        Fault(cases.API_DOWN, ALL[:2], START + 50, END),
+        Fault(cases.DEAD, ("n2",), START + 70, END),
+    )
+    cluster = play(Case(ALL[:2], SEVERAL, faults), engine, monkeypatch, tmp_path)
+
+    claims = [text for _at, node, text in cluster.simulation.history if node == "n1" and "claim main success" in text]
+    assert "10.0.0.4 is pending: not claimed" in claims[1]
+    assert "10.0.1.4 is pending: not confirmed, but it was here last" in claims[1]
+
+
+@engines
+def test_a_group_stays_when_a_deleted_vip_loses_its_link(engine, monkeypatch, tmp_path):
+    faults = (
+        Fault(cases.DELETED, ALL[:2], START, END, vip(1).address),
+        Fault(cases.NO_CARRIER, ("n1",), LATER - 80, LATER, "eth1"),
+    )
+
+    assert len(play(Case(ALL[:2], SEVERAL, faults), engine, monkeypatch, tmp_path).turns["main"]) == 1
+
+
+@engines
 @drawn(in_ci=50)
 def test_drawn_clusters_serve_what_they_can_through_drawn_faults(seeds, engine, monkeypatch, tmp_path):
     for seed in seeds:
         check(draw(seed), engine, monkeypatch, tmp_path)
-
-
-def test_a_node_that_has_just_failed_is_elected_before_one_that_the_cloud_has_refused(monkeypatch, tmp_path):
-    check(draw(3550), Keepalived, monkeypatch, tmp_path)

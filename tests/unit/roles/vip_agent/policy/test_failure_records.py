@@ -11,31 +11,29 @@ from cloudvip.clouds.driver import Location, unknown_location
 from cloudvip.core.evidence import OF_CLAIM, record_evidence
 from cloudvip.engines.exchange import HealthMessage
 from cloudvip.engines.pacemaker.exchange import AttributeHealthExchange
-from cloudvip.policy.claim_review import ClaimReview
+from cloudvip.policy.claim_review import ask_api
 
 from tests.unit.roles.vip_agent.engines.test_retries import MOVED, STATUS
 
 
 @pytest.mark.parametrize(
-    ("kind", "was_transient", "age", "is_kept"),
+    ("kind", "was_transient", "is_kept"),
     [
-        (ErrorKind.PERMISSION, False, 0, True),
-        (ErrorKind.FATAL, False, 0, True),
-        pytest.param(ErrorKind.PERMISSION, True, 0, True, id="a denied claim after an outage"),
-        pytest.param(ErrorKind.PERMISSION, True, 60, False, id="a denial long after an outage"),
-        (ErrorKind.RETRYABLE, False, 0, False),
+        (ErrorKind.PERMISSION, False, True),
+        (ErrorKind.FATAL, False, True),
+        pytest.param(ErrorKind.PERMISSION, True, False, id="a denial after an outage"),
+        (ErrorKind.RETRYABLE, False, False),
     ],
 )
 def test_a_permission_error_from_the_cloud_is_not_taken_for_an_outage_that_clears_a_recorded_claim_failure(
-    bench, monkeypatch, kind, was_transient, age, is_kept
+    bench, monkeypatch, kind, was_transient, is_kept
 ):
-    mover, review = bench.mover, ClaimReview(bench.mover, bench.mover.config())
+    mover = bench.mover
     record_evidence(mover.state, mover.clock, OF_CLAIM + "main", "has failed", is_transient=was_transient)
-    mover.clock.sleep(age)
 
     for place in (unknown_location(CloudError(kind, "no")), Location(Presence.ELSEWHERE)):
         monkeypatch.setattr(mover, "cloud", Mock(**{"return_value.holders.return_value": {"vip": place}}))
-        review.review()
+        ask_api(mover, mover.config(), "main")
 
     assert bool(mover.evidence(OF_CLAIM + "main")) is is_kept
 

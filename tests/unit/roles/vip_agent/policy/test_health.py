@@ -78,7 +78,7 @@ def test_a_faulty_active_node_hands_over_once_the_standby_is_repaired_however_of
     pair.run(300)
     events = pair.n1.events("stayed")
     # One event may be for the stuck group, and one for the first of the refused attempts.
-    assert len(events) <= 2
+    assert len(events) == 1
     assert "n2 would not take over: service web" in events[0]
 
     pair.n2.findings = []
@@ -270,13 +270,13 @@ def test_with_pacemaker_a_calm_cluster_changes_no_attribute_and_a_service_that_e
 ):
     node = Attributes(bench, monkeypatch)
     node.logged_in(10)
-    exchange.withdraw("n1")
+    exchange.withdraw("n1", ())
     assert "n1" in node.values
 
     node.logged_in(60)
     assert (node.logged_in(3600), node.exchange.cached()) == (0, {"n2": WELL})
 
-    exchange.withdraw("n1")
+    exchange.withdraw("n1", ())
     assert list(node.values) == ["n2"]
 
 

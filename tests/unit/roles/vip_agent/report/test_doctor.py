@@ -15,6 +15,7 @@ from typing import Any
 import pytest
 from cloudvip.base.clock import Clock
 from cloudvip.base.findings import PLAYBOOK, Finding, Level
+from cloudvip.base.fitness import Fitness
 from cloudvip.base.model import Outcome
 from cloudvip.clouds.oci.permissions import statement
 from cloudvip.engines.engine import EngineStatus
@@ -634,7 +635,7 @@ def test_doctor_predicts_whether_the_first_claim_has_the_permissions_it_needs(
         return record
 
     monkeypatch.setattr(addresses, "_found", stricter)
-    node.mover.better_peers = lambda *_: "vr2"
+    node.mover.ask_peers = lambda *_: {"vr2": Fitness()}
 
     failures = trouble(node)
 

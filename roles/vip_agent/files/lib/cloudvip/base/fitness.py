@@ -1,10 +1,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A node's fitness for a VIP group: all that its peers need to know to decide whether the group should move there."""
 
-from typing import NamedTuple, Tuple
+from typing import NamedTuple, Set, Tuple
 
 # The node would not take over; a probe gave no result; the node could claim some VIPs, but not serve their clients.
 UNFIT, UNCERTAIN, DEGRADED = "unfit", "uncertain", "degraded"
+# Accompanies UNFIT if the node cannot be elected now: it is in maintenance, fails a check, or its engine is stopped.
+BARRED = "barred"
 # The node has missed a change; it holds the group without one of its VIPs for that reason.
 STALE, INCOMPLETE = "stale", "incomplete"
 # The node holds the group with a pending VIP that another node may be able to serve.
@@ -15,7 +17,7 @@ BEHIND, UNSYNCED = "behind", "unsynced"
 FAILED, SUSPECT, FLAPPING = "failed", "suspect", "flapping"
 # The latest claim, or start of an essential service, has failed on the node, however long ago.
 UNPROVEN = "unproven"
-# Accompanies UNPROVEN if the failure was a service's.
+# An essential service has failed on the node, or could not start there.
 SERVICE_FAILS = "service fails"
 
 # The sets of flaws by which the policy judges a node.
@@ -39,25 +41,35 @@ class Fitness(NamedTuple):
     """How well one node could serve one group. The default is a fit node.
 
     flaws: some of the constants above. reason: their causes and remedies, for people.
-    unserved: the addresses of the VIPs that the node cannot serve, and a label for each port that its firewall closes.
-    temporary: all flaws may go away by themselves.
+    unserved: the addresses of the VIPs that the node cannot serve. temporary: all flaws may go away by themselves.
+    failed: those of `unserved` that lack their link, or have failed in the node's latest turn; the others would arrive.
+    without_link: those of `failed` that lack their link now. closed_ports: labels of the ports that it closes.
+    tries: how many turns in a row have served nothing.
     """
 
     flaws: Tuple[str, ...] = ()
     reason: str = ""
     unserved: Tuple[str, ...] = ()
     temporary: bool = True
+    failed: Tuple[str, ...] = ()
+    without_link: Tuple[str, ...] = ()
+    closed_ports: Tuple[str, ...] = ()
+    tries: int = 0
 
     def has(self, *flaws: str) -> bool:
         """Return whether the node has any of these flaws."""
         return any(flaw in self.flaws for flaw in flaws)
 
+    def defects(self) -> Set[str]:
+        """Return the addresses that the node cannot serve, and the labels of its closed ports."""
+        return {*self.unserved, *self.closed_ports}
+
     def serves_more_than(self, other: "Fitness") -> bool:
         """Return whether the node could serve all VIPs that the other can, and more."""
-        return set(self.unserved) < set(other.unserved)
+        return self.defects() < other.defects()
 
-    def may_do_better(self, holder: "Fitness") -> bool:
-        """Return whether a holder with a pending VIP should give its group up to this node."""
+    def is_healthier_than(self, holder: "Fitness") -> bool:
+        """Return whether a holder with a defect should give way to this node."""
         return self.serves_more_than(holder) and not self.has(*UNABLE) and not self.loses_service(holder)
 
     def loses_service(self, holder: "Fitness") -> bool:
@@ -67,4 +79,4 @@ class Fitness(NamedTuple):
     def with_flaw(self, flaw: str, reason: str = "", temporary: bool = True) -> "Fitness":
         """Return this fitness with a further flaw."""
         flaws, reasons = tuple(sorted({*self.flaws, flaw})), "; ".join(filter(None, (self.reason, reason)))
-        return Fitness(flaws, reasons, self.unserved, self.temporary and temporary)
+        return self._replace(flaws=flaws, reason=reasons, temporary=self.temporary and temporary)

@@ -3,7 +3,7 @@
 
 import enum
 from types import MappingProxyType
-from typing import Any, Container, Dict, Iterable, Mapping, NamedTuple, Optional, Sequence, Tuple
+from typing import Any, Container, Dict, Iterable, Mapping, NamedTuple, Optional, Sequence, Set, Tuple
 
 # Hold-down times, in seconds. They are long enough to prevent flapping, and short enough to recover if the other side
 # has died unnoticed. Until a holder takes VIPs back again from a machine that keeps taking them:
@@ -143,10 +143,16 @@ class Cause(enum.Enum):
 
 
 class Pending(NamedTuple):
-    """Why a holder does not serve a VIP, or does not know that it does."""
+    """Why a holder does not serve a VIP, or does not know that it does. is_gone: the cloud has deleted all of it."""
 
     cause: Cause
     reason: str
+    is_gone: bool = False
+
+    @property
+    def is_beyond_help(self) -> bool:
+        """True if the VIP is no reason for a failover, whatever becomes of its link."""
+        return self.is_gone or self.cause is Cause.NEW
 
 
 class Claim(NamedTuple):
@@ -174,6 +180,10 @@ class Claim(NamedTuple):
     def failed(self) -> Dict[str, Cause]:
         """Return, by address, the causes of the pending VIPs that another node may be able to serve."""
         return {a: each.cause for a, each in self.pending.items() if each.cause not in (Cause.MISSING, Cause.NEW)}
+
+    def servable(self) -> Set[str]:
+        """Return the addresses of the VIPs that count in a failover."""
+        return {vip.address for vip in self.vips} - {a for a, each in self.pending.items() if each.is_beyond_help}
 
     def assigned(self) -> Tuple[Vip, ...]:
         """Return the VIPs that the cloud has given to this node, as far as they exist. Only they show a takeover."""

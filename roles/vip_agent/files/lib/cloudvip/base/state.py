@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The runtime state in /run/cloudvip: small JSON files that only root can read, each replaced atomically."""
 
+import contextlib
 import fcntl
 import json
 import os
@@ -11,6 +12,8 @@ from cloudvip.base.model import Cause, Claim, Pending, Vip
 
 RUN_DIRECTORY = "/run/cloudvip"
 DURABLE_DIRECTORY = "/var/lib/cloudvip"
+# Takes the files that /run does not, because a failover must need no space there. A reboot clears it too.
+_SPARE_DIRECTORY = "/dev/shm/cloudvip"
 # Prefix of a group's state file that counts the consecutive failures of each health check.
 FAILURES = "checks-"
 # Prefix of a group's state file that stores why the group failed, until it is released.
@@ -26,6 +29,8 @@ AUDITED, CLAIMS, YIELDED, APPLY_LATER = "audit-", "claims-", "yielded-", "due-"
 MONITORED = "monitor-"
 # State file with the monotonic time at which this node last changed an MTU.
 MTU_SET = "mtu-set"
+# State file with the `flaws` and `unserved` that the health service has last found for each group that has a flaw.
+OWN_FITNESS = "fitness"
 # Prefix of the lock that is held during a planned move of a group.
 MOVING = "move."
 # Prefixes of the state files with the reason why this node hands a group over of its own accord, and gets one back.
@@ -64,14 +69,46 @@ class Lock:
         return "the group was released meanwhile" if marked else ""
 
 
+def _temporary(path: str) -> str:
+    # Several processes and threads may write the same file, so each uses its own temporary file.
+    return f"{path}.{os.getpid()}.{get_ident()}"
+
+
+def _link(target: str, path: str) -> None:
+    os.symlink(target, _temporary(path))
+    os.replace(_temporary(path), path)
+
+
+def _unlink(path: str) -> None:
+    with contextlib.suppress(FileNotFoundError):
+        os.unlink(path)
+
+
 class State:
-    """A directory of JSON state files. With `durable`, each write is fsynced, so that it survives a power cut."""
+    """A directory of JSON state files. With `durable`, each write is fsynced, so that it survives a power cut.
+
+    spare: the directory for the files that cannot be written to this one. A file there hides the one here.
+    """
 
     def __init__(self, directory: str = RUN_DIRECTORY, durable: bool = False) -> None:
         self._directory, self._durable = directory, durable
+        self.spare = _SPARE_DIRECTORY if directory == RUN_DIRECTORY else ""
 
-    def path(self, name: str) -> str:
-        return os.path.join(self._directory, name + ".json")
+    def path(self, name: str, suffix: str = ".json") -> str:
+        spare = os.path.join(self.spare, name + suffix)
+        return spare if self._has_spare() and os.path.lexists(spare) else os.path.join(self._directory, name + suffix)
+
+    def _has_spare(self) -> bool:
+        # Every user can create a directory or a link in /dev/shm.
+        return bool(self.spare) and os.path.lexists(self.spare) and os.lstat(self.spare).st_uid == os.geteuid()
+
+    def _spare_path(self, file: str, error: OSError) -> str:
+        """Return a file's path in the spare directory. Raises `error` if there is none."""
+        with contextlib.suppress(OSError):
+            os.mkdir(self.spare, 0o700)
+        if not self._has_spare():
+            raise error
+        return os.path.join(self.spare, file)
 
     def read(self, name: str) -> Optional[Dict[str, Any]]:
         """Return the JSON object in a state file, or None if the file is missing, unreadable or corrupt."""
@@ -84,9 +121,22 @@ class State:
 
     def write(self, name: str, data: Any) -> None:
         """Replace a state file atomically. Raises OSError."""
+        path = os.path.join(self._directory, name + ".json")
+        try:
+            self._write(path, data)
+        except OSError as error:
+            spare = self._spare_path(name + ".json", error)
+            self._write(spare, data)
+            # For the controller and corosync, which know only one directory. A link needs no block.
+            with contextlib.suppress(OSError):
+                _link(spare, path)
+        else:
+            if self.path(name) != path:
+                _unlink(self.path(name))
+
+    def _write(self, path: str, data: Any) -> None:
         os.makedirs(self._directory, mode=0o700, exist_ok=True)
-        # Several processes and threads may write the same file, so each uses its own temporary file.
-        temporary = f"{self.path(name)}.{os.getpid()}.{get_ident()}"
+        temporary = _temporary(path)
         descriptor = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_TRUNC | os.O_NOFOLLOW, 0o600)
         try:
             with os.fdopen(descriptor, "w", encoding="ascii") as stream:
@@ -94,11 +144,21 @@ class State:
                 if self._durable:
                     stream.flush()
                     os.fsync(descriptor)
-            os.replace(temporary, self.path(name))
+            os.replace(temporary, path)
         except OSError:
             os.unlink(temporary)
             raise
         self._sync()
+
+    def overwrite(self, name: str, number: int) -> None:
+        """Write a number in place, into a file that keepalived watches. That needs no free space. Raises OSError."""
+        os.makedirs(self._directory, mode=0o700, exist_ok=True)
+        descriptor = os.open(os.path.join(self._directory, name + ".json"), os.O_RDWR | os.O_CREAT, 0o600)
+        try:
+            # keepalived reads the file when it is closed.
+            os.ftruncate(descriptor, os.write(descriptor, b"%d" % number))
+        finally:
+            os.close(descriptor)
 
     def update(self, name: str, data: Dict[str, Any]) -> None:
         """Write a state file only if its content changes, and remove it if `data` is empty. Raises OSError."""
@@ -117,10 +177,10 @@ class State:
 
     def spool(self, folder: str, name: str, data: Any) -> None:
         """Write a file atomically into the spool subdirectory `folder`, which a service watches. Raises OSError."""
-        self.write(name, data)
-        target = self.subdirectory(folder).path(name)
+        source, target = os.path.join(self._directory, name + ".json"), self.subdirectory(folder).path(name)
         os.makedirs(os.path.dirname(target), mode=0o700, exist_ok=True)
-        os.replace(self.path(name), target)
+        self._write(source, data)
+        os.replace(source, target)
 
     def subdirectory(self, folder: str) -> "State":
         """Return a State for the subdirectory `folder`."""
@@ -128,18 +188,24 @@ class State:
 
     def names(self) -> List[str]:
         """Return the sorted names of the state files, without the suffix."""
-        try:
-            return sorted(name[: -len(".json")] for name in os.listdir(self._directory) if name.endswith(".json"))
-        except OSError:
-            return []
+        files, has_spare = set(), self._has_spare()
+        with contextlib.suppress(OSError):
+            files.update(os.listdir(self._directory))
+            files.update(os.listdir(self.spare) if has_spare else ())
+        names = (file[: -len(".json")] for file in files if file.endswith(".json"))
+        return sorted(name for name in names if not has_spare or os.path.exists(self.path(name)))
 
     def remove(self, name: str) -> None:
         """Remove a state file if it exists. Raises OSError."""
-        try:
-            os.unlink(self.path(name))
-        except FileNotFoundError:
-            return
-        self._sync()
+        path, present = os.path.join(self._directory, name + ".json"), self.path(name)
+        if os.path.exists(present) or os.path.islink(path):
+            try:
+                if os.path.lexists(path):
+                    _unlink(path)
+                _unlink(present) if present != path else self._sync()
+            except OSError as error:
+                # A link to nothing hides the file of a read-only directory.
+                _link("removed", self._spare_path(name + ".json", error))
 
     def lock(self, group: str, wait: bool = False) -> Lock:
         """Take the group's flock. Raises OSError, and BusyError if the lock is held and `wait` is false."""
@@ -153,7 +219,7 @@ class State:
 
     def is_locked(self, group: str) -> bool:
         """Return whether a process holds the group's lock, without creating the lock file. Raises OSError."""
-        if not os.path.lexists(os.path.join(self._directory, "lock-" + group)):
+        if not os.path.lexists(self.path("lock-" + group, "")):
             return False
         try:
             with self.lock(group):
@@ -163,30 +229,28 @@ class State:
 
     def mark_released(self, group: str) -> None:
         """Signal to the process that holds the group's lock that the group was released. Raises OSError."""
-        # Appending a byte is atomic. Lock.released() detects it by the changed file size.
+        # Lock.released() detects the changed file size. A sparse file needs no free space.
         descriptor = self._open_lock(group)
         try:
-            os.write(descriptor, b".")
+            os.ftruncate(descriptor, os.fstat(descriptor).st_size + 1)
         finally:
             os.close(descriptor)
 
     def _open_lock(self, group: str) -> int:
         os.makedirs(self._directory, mode=0o700, exist_ok=True)
-        path = os.path.join(self._directory, "lock-" + group)
-        return os.open(path, os.O_WRONLY | os.O_CREAT | os.O_APPEND | os.O_NOFOLLOW, 0o600)
+        flags = os.O_WRONLY | os.O_CREAT | os.O_NOFOLLOW
+        try:
+            return os.open(self.path("lock-" + group, ""), flags, 0o600)
+        except OSError as error:
+            return os.open(self._spare_path("lock-" + group, error), flags, 0o600)
 
     def has_claim(self, group: str) -> bool:
         """Return whether the group has a claim file, even a corrupt one."""
-        return os.path.lexists(self.path(_CLAIMED + group))
+        return os.path.exists(self.path(_CLAIMED + group))
 
     def claimed_groups(self) -> List[str]:
         """Return the names of the groups that have a claim file, whether or not they are still configured."""
-        try:
-            names = os.listdir(self._directory)
-        except OSError:
-            return []
-        prefix, suffix = _CLAIMED, ".json"
-        return sorted(n[len(prefix) : -len(suffix)] for n in names if n.startswith(prefix) and n.endswith(suffix))
+        return [name[len(_CLAIMED) :] for name in self.names() if name.startswith(_CLAIMED)]
 
     def claim(self, group: str) -> Optional[Claim]:
         """Return this node's stored claim of a group, or None if the claim file is missing or corrupt."""
@@ -202,7 +266,12 @@ class State:
                 str(data["revision"]),
                 bool(data["complete"]),
                 vips,
-                {a: Pending(Cause(causes.get(a, Cause.NEW)), str(reason)) for a, reason in data["pending"].items()},
+                {
+                    address: Pending(
+                        Cause(causes.get(address, Cause.NEW)), str(reason), address in data.get("gone", ())
+                    )
+                    for address, reason in data["pending"].items()
+                },
                 {str(address): float(at) for address, at in data["since"].items()},
                 {str(address): float(at) for address, at in data.get("arrived", {}).items()},
             )
@@ -230,6 +299,7 @@ class State:
                 "vips": [vip.to_json() for vip in claim.vips],
                 "pending": {address: each.reason for address, each in claim.pending.items()},
                 "causes": {address: each.cause.value for address, each in claim.pending.items()},
+                "gone": [address for address, each in claim.pending.items() if each.is_gone],
                 "since": claim.since,
                 "arrived": dict(claim.first_claimed),
             },

@@ -95,8 +95,9 @@ class Unit:
         resource: the cluster's name for the unit, which unit_of_resource() looks up.
         """
         os.makedirs(PERMITS, exist_ok=True)
-        with open(os.path.join(PERMITS, self.name), "w", encoding="utf-8") as stream:
-            stream.write(resource)
+        with open(os.path.join(PERMITS, self.name), "wb", buffering=0) as stream, contextlib.suppress(OSError):
+            # The empty file is the permit, and needs no free space.
+            stream.write(resource.encode("utf-8"))
 
     def awaits_adoption(self) -> bool:
         """Return whether the unit has the playbook's provisional permit, valid until its group's holder is known."""

@@ -162,6 +162,7 @@ def run_reset_damping(call: Invocation) -> int:
 
     for group in call.mover.config().groups:
         call.mover.failures(group).reset()
+        call.mover.turn(group).store_failed({})
         for service in configured_services(call.mover.config().file, group):
             Unit(service.unit, _SYSTEMD_SECONDS, systemctl).run_verb("reset-failed")
     forget_failures(call.mover.state, call.mover.durable)

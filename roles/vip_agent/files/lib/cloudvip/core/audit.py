@@ -27,7 +27,7 @@ from cloudvip.core import events
 from cloudvip.core.locations import ClaimLocations, locate_claimed
 from cloudvip.core.mover import Mover
 from cloudvip.core.node import ANNOUNCE_SECONDS
-from cloudvip.core.reconcile import Results, Work, commit, describe, reconcile, record_pending, updated
+from cloudvip.core.reconcile import LONG_CALL, Results, Work, commit, describe, reconcile, record_pending, updated
 from cloudvip.core.release import remove_addresses, unless_released
 
 # Seconds: the minimum interval between audits, the maximum random delay before an audit, and an audit's timeout.
@@ -80,7 +80,7 @@ def audit(
 
 def retry(mover: Mover, name: str, split: _Split = dict, may_be_split: bool = False) -> Result:
     """Audit a group at once, with the time for a claim. Engines do so while State.needs_retry()."""
-    return _repair(mover, name, _TIMEOUT + mover.pace("claim_timeout", _TIMEOUT), split, may_be_split)
+    return _repair(mover, name, _TIMEOUT + mover.pace("claim_timeout", LONG_CALL), split, may_be_split)
 
 
 def _repair(mover: Mover, name: str, seconds: float, split: _Split, may_be_split: bool) -> Result:
@@ -126,7 +126,7 @@ class _RepairingAudit:
     def __init__(self, mover: Mover, claim: Claim, work: Work, split: _Split, may_be_split: bool) -> None:
         self._mover, self._claim, self._name, self._work = mover, claim, claim.group, work
         self._split, self._may_be_split = split, may_be_split
-        self._began, self._now = mover.clock.monotonic(), mover.clock.now()
+        self._now, self._date = mover.clock.monotonic(), mover.clock.now()
         self._before = mover.state.read(AUDITED + claim.group) or {}
         # By address: how often the VIP was taken back, and when most recently.
         self._counts: Dict[str, Any] = self._before.get("reclaims", {})
@@ -200,7 +200,7 @@ class _RepairingAudit:
         if vips:
             # A pending VIP's error has been logged before.
             work.fields.update({} if lost else {"first_error": ""})
-            tried = reconcile(mover, config, self._name, vips, mover.netdev.read(), work)
+            tried = reconcile(mover, config, self._name, vips, mover.netdev.read(), work._replace(patience=LONG_CALL))
             # A cancelled call says nothing about its VIP.
             if any(tried.values()) and work.abort_reason():
                 return Group(claim.group, claim.revision, claim.vips), results
@@ -217,11 +217,11 @@ class _RepairingAudit:
             cause = self._claim.pending[address].cause if address in self._claim.pending else Cause.MISSING
             is_settled = cause is Cause.MISSING or place.gone or place.presence is Presence.HERE
             # The monitor follows the interfaces, and a new VIP may lack its own.
-            if not is_settled or cause in (Cause.LINK, Cause.ADDRESS, Cause.NEW):
+            if not is_settled or cause is Cause.NEW or (cause in (Cause.LINK, Cause.ADDRESS) and not place.gone):
                 continue
             # Right after a claim, a stale read may report an object as missing although the claim has found it.
             if place.missing and (self._before or not place.unconfirmed):
-                results[address] = Pending(Cause.MISSING, place.missing)
+                results[address] = Pending(Cause.MISSING, place.missing, place.gone)
             elif place.presence is Presence.HERE and not place.missing:
                 results[address] = None
         return results
@@ -277,7 +277,7 @@ class _RepairingAudit:
         mover.state.write(YIELDED + name, {"at": self._before.get(_DOUBTED, self._now), "split": split})
         events.record_event(mover.state, mover.clock, events.GAVE_UP, name, len(self._claim.vips), reason)
         result = Result(Outcome.NOT_RUNNING, reason)
-        return mover.log_result(Operation.AUDIT, name, result, self._began, self._work.fields)
+        return mover.log_result(Operation.AUDIT, name, result, self._now, self._work.fields)
 
     def _finish(
         self, decision: Decision, locations: ClaimLocations, claim: Claim, results: Results, is_waiting: bool
@@ -296,8 +296,8 @@ class _RepairingAudit:
         )
         if decision.assign or is_new or claim.vips != self._claim.vips:
             fields = dict(self._work.fields, vips=len(claim.vips), problem=problem)
-            mover.log_result(Operation.AUDIT, name, Result(decision.outcome, decision.reason), self._began, fields)
-        seen = {"at": self._now, "cloud": cloud, "problem": problem, "reclaims": self._counts}
+            mover.log_result(Operation.AUDIT, name, Result(decision.outcome, decision.reason), self._now, fields)
+        seen = {"at": self._date, "cloud": cloud, "problem": problem, "reclaims": self._counts}
         if rivals:
             seen["rivals"] = rivals
         if self._given_up:

@@ -11,9 +11,10 @@ from cloudvip.base.model import SPLIT_HOLD_DOWN, Claim, Group, Operation, Outcom
 from cloudvip.base.netdev import Interface, NetdevError, link_faults, observations
 from cloudvip.base.state import APPLY_LATER, AUDITED, FAILING_BACK, MOVING, YIELDED, BusyError, Lock
 from cloudvip.core.address import is_abandoned, isolation_reason, lost_heartbeat
-from cloudvip.core.events import MOVED, record_event, record_failure
+from cloudvip.core.events import MOVED, record_event
 from cloudvip.core.evidence import OF_CLAIM, record_evidence
 from cloudvip.core.failures import CHECK, CLAIM, PACE
+from cloudvip.core.leaving import why_to_give_up
 from cloudvip.core.maintenance import LEAVE_COMMAND
 from cloudvip.core.node import ANNOUNCE_SECONDS, LocalNode
 from cloudvip.core.reconcile import PATIENCE, Work, commit, describe, reconcile, record_pending, updated
@@ -72,7 +73,7 @@ def _refusal(node: LocalNode, name: str, split: _Split) -> str:
     if not node.reason and node.failures(name).is_paced(CHECK):
         return f"the group is flapping on all nodes, so this node waits for {PACE} s after its last failure"
     yielded = node.state.read(YIELDED + name) or {}
-    left = yielded.get("at", 0.0) + SPLIT_HOLD_DOWN - node.clock.now()
+    left = SPLIT_HOLD_DOWN - (node.clock.monotonic() - yielded.get("at", 0.0))
     missing = split() if yielded and 0 < left <= SPLIT_HOLD_DOWN else {}
     # If no other node answers for the VIPs, the winner has died, or has given the group up too.
     if not missing or missing != yielded.get("split") or not (node.exclusive() or node.taken_by(name)):
@@ -85,7 +86,9 @@ def _claim(node: LocalNode, name: str, engine_knows: EngineKnows, patience: floa
     began, config, turn = node.clock.monotonic(), node.config(), node.turn(name)
     group = node.withheld.exclude_from(config.group_to_start(name, engine_knows))
     work.fields["vips"] = len(group.vips)
-    held, interfaces, known = node.state.held(name), node.netdev.read(), turn.failed()
+    # The owner of a foreign cluster expects that each start with a failed VIP fails.
+    known = set() if config.has_foreign_engine else turn.known_failed()
+    held, interfaces = node.state.held(name), node.netdev.read()
     isolation = "" if held else _isolation(node, config, group, interfaces)
     if isolation:
         return Result(Outcome.FAILED, f"{isolation}, so it cannot detect whether another node serves the group")
@@ -104,7 +107,8 @@ def _claim(node: LocalNode, name: str, engine_knows: EngineKnows, patience: floa
             commit(node, new)
             if not config.exclusive:
                 node.announce(name, ANNOUNCE_SECONDS)
-            reason = "" if held or new.failed().keys() <= known.keys() else why_to_give_up(node, new, interfaces)
+            turn.plan(None, turn.tries())
+            reason = "" if held else why_to_give_up(node, new, interfaces, known, is_claim=True)
             work.fields["problem"] = reason or describe(new.pending)
             return Result(Outcome.FAILED if reason else Outcome.SUCCESS, reason)
     except (NetdevError, OSError) as error:
@@ -129,29 +133,11 @@ def _undo(node: LocalNode, name: str, problem: str, began: float, work: Work) ->
     if cause:
         # A node that was cut off for some seconds elects itself, and cancels its claim when it is back.
         earlier = node.evidence(OF_CLAIM + name)
-        is_transient = earlier.is_transient if earlier and earlier.problem else bool(work.abort_reason())
+        is_transient = bool(work.abort_reason()) and not (earlier and earlier.problem and not earlier.is_transient)
         record_evidence(node.state, node.clock, OF_CLAIM + name, cause, is_transient=is_transient)
     # Restore the remaining time of lingering VIPs, because the cloud may still deliver them here.
     node.lingering.store(name, node.lingering.get(name, began))
     remove_addresses(node, name)
-
-
-def why_to_give_up(node: LocalNode, held: Claim, interfaces: Sequence[Interface]) -> str:
-    """Return why the engine has to choose another node, if a peer may do better than this claim; else empty.
-
-    Callers ask only when a VIP has just failed. A peer that looks better may not be electable, and asking again would
-    interrupt the other VIPs again. Later, the health service hands the group over by a planned move.
-    """
-    name, turn = held.group, node.turn(held.group)
-    unserved = turn.unserved(link_faults(interfaces, held.vips), held)
-    peers = node.better_peers(name, unserved) if unserved else ""
-    if not peers:
-        return ""
-    reason = f"{describe(held.pending)}; {peers} may do better"
-    turn.store_failed(held.failed())
-    # The other VIPs work, so they linger until the peer has them.
-    record_failure(node.state, name, reason, lingers=True)
-    return reason
 
 
 def apply(node: LocalNode, name: str, seconds: float) -> Result:

@@ -22,7 +22,7 @@ _MAX_TEXT = 600
 class Evidence(NamedTuple):
     """at: the wall-clock time. problem: why the attempt has failed; empty after a success.
 
-    is_transient: the claim may only have failed to reach the API, so any later answer of the API clears it.
+    is_transient: the claim has only failed to reach the API, which says nothing against this node.
     """
 
     at: float
@@ -35,7 +35,7 @@ def record_evidence(
 ) -> None:
     """Store a result, ignoring write errors. Without `renew`, a repeated result keeps the date of the first."""
     before = latest_evidence(name, state)
-    has_changed = before is None or bool(before.problem) != bool(problem)
+    has_changed = before is None or (bool(before.problem), before.is_transient) != (bool(problem), is_transient)
     if not (has_changed or renew):
         return
     with contextlib.suppress(OSError):

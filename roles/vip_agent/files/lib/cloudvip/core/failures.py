@@ -32,7 +32,7 @@ class Failures:
         claimed_at = max(claim.since.values(), default=0.0) if claim else 0.0
         is_repeat = bool(claimed_at) and claimed_at == stored.get("claimed_at")
         if claimed_at and not is_repeat:
-            streak = self._streak() + 1 if self._clock.now() - claimed_at <= _QUICK else 0
+            streak = self._streak() + 1 if 0 <= self._clock.now() - claimed_at <= _QUICK else 0
             stored.update(claimed_at=claimed_at, streak=streak, cause=cause, at=now)
         earlier = stored["latest"][:-1] if is_repeat else stored.get("latest", [])
         with contextlib.suppress(OSError):

@@ -94,7 +94,7 @@ class Fencing:
             raise CloudError(error.kind, f"not known to be off: {error}") from error
         log.info(f"fencing {name}: the node is off")
         with contextlib.suppress(OSError):
-            self.mover.state.write(HAS_FENCED, {"at": self.mover.clock.now()})
+            self.mover.state.write(HAS_FENCED, {"at": self.mover.clock.monotonic()})
         is_booting = start and may_start() and self._start(instance_id, name)
         if tie_breaker:
             tie_breaker.release(self._deadline(_END_SECONDS))

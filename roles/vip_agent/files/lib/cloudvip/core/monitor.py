@@ -8,18 +8,16 @@ from cloudvip.base.clock import Deadline
 from cloudvip.base.config import ConfigError
 from cloudvip.base.model import Cause, Claim, Decision, Operation, Outcome, Pending, Result, decide_monitor
 from cloudvip.base.netdev import Interface, NetdevError, find, link_faults, observations
-from cloudvip.base.state import MTU_SET, BusyError
+from cloudvip.base.state import BusyError
 from cloudvip.core.address import is_taken_over, lost_address, lost_heartbeat
-from cloudvip.core.claim import why_to_give_up
 from cloudvip.core.events import record_failure
+from cloudvip.core.leaving import why_to_give_up
 from cloudvip.core.node import PROBE_SECONDS, LocalNode
 from cloudvip.core.reconcile import commit, describe, record_pending
 from cloudvip.core.release import release, unless_released
 
 # Prefix of the state files that store the last announced MAC addresses.
 _MACS = "macs-"
-# Seconds after a change of an MTU in which a lost link moves nothing: some drivers reset it, on one node after another.
-_RESET_SECONDS = 10.0
 _UNCONFIRMED = Pending(Cause.NO_ANSWER, "it is back on its interface, and not confirmed yet")
 
 
@@ -39,7 +37,7 @@ def monitor(node: LocalNode, name: str, repair: bool) -> Result:
             released = release(node, name)
             return Result(Outcome.NOT_RUNNING, reason) if released.outcome is Outcome.SUCCESS else released
         # This takes no lock, because an audit may hold it for many seconds.
-        reason = _why_to_fail(node, claim, _with_faults(claim, link_faults(interfaces, claim.vips)), interfaces)
+        reason = _why_to_fail(node, _with_faults(claim, link_faults(interfaces, claim.vips)), interfaces)
         if reason:
             return node.log_result(Operation.MONITOR, name, Result(Outcome.FAILED, reason), began, {})
         if decision.add or is_outdated(claim, interfaces):
@@ -63,25 +61,20 @@ def _with_faults(claim: Claim, faults: Dict[str, Pending], has_added: bool = Fal
     """Return the claim with these faults of the interfaces. A VIP whose fault has ended waits for the next audit."""
     ended = (Cause.LINK, Cause.ADDRESS) if has_added else (Cause.LINK,)
     pending = {address: _UNCONFIRMED if each.cause in ended else each for address, each in claim.pending.items()}
-    new = {address: each for address, each in claim.pending.items() if each.cause is Cause.NEW}
-    return claim._replace(pending={**pending, **faults, **new})
+    kept = {address: each for address, each in claim.pending.items() if each.is_beyond_help}
+    return claim._replace(pending={**pending, **faults, **kept})
 
 
-def _why_to_fail(node: LocalNode, before: Claim, claim: Claim, interfaces: Sequence[Interface]) -> str:
-    """Return why the engine has to choose another node, now that the claim `before` has become `claim`; else empty."""
-    local = {address for address, cause in claim.failed().items() if cause in (Cause.LINK, Cause.ADDRESS)}
-    if not local:
-        return ""
+def _why_to_fail(node: LocalNode, claim: Claim, interfaces: Sequence[Interface]) -> str:
+    """Return why the engine has to choose another node; else empty."""
     with contextlib.suppress(ConfigError):
-        isolation = lost_heartbeat(node.config(), interfaces)
+        is_local = any(cause in (Cause.LINK, Cause.ADDRESS) for cause in claim.failed().values())
+        isolation = lost_heartbeat(node.config(), interfaces) if is_local else ""
         if isolation:
             # No peer can be asked, and one of them has probably taken over.
             record_failure(node.state, claim.group, isolation)
             return isolation
-    if node.clock.monotonic() < (node.state.read(MTU_SET) or {}).get("at", -_RESET_SECONDS) + _RESET_SECONDS:
-        return ""
-    known = node.turn(claim.group).unserved(a for a, cause in before.failed().items() if cause is Cause.LINK)
-    return "" if local <= known else why_to_give_up(node, claim, interfaces)
+    return why_to_give_up(node, claim, interfaces, node.turn(claim.group).known_failed())
 
 
 def _repair(node: LocalNode, name: str, began: float) -> Result:
@@ -95,7 +88,7 @@ def _repair(node: LocalNode, name: str, began: float) -> Result:
             if before and decision.outcome is Outcome.SUCCESS:
                 faults = {**link_faults(interfaces, before.vips), **node.netdev.add(interfaces, before.vips)}
                 claim = _with_faults(before, faults, has_added=True)
-                reason = _why_to_fail(node, before, claim, interfaces)
+                reason = _why_to_fail(node, claim, interfaces)
                 if reason:
                     result = Result(Outcome.FAILED, reason)
                 elif claim != before:

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Any, Callable, Dict, List, Optional, Sequence,
 
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import CHECKS_FILE, CONFIG_FILE, Config, ConfigError, read
+from cloudvip.base.fitness import Fitness
 from cloudvip.base.log import Log
 from cloudvip.base.model import Cause, Group, Operation, Presence, Result
 from cloudvip.base.netdev import Interface, Netdev, NetdevError, link_faults
@@ -54,9 +55,8 @@ class LocalNode:
         self.stall_limit = 1.0
         # The reason that the history records for claims and releases, if the caller knows one.
         self.reason = ""
-        # Given a group and the addresses that this node cannot serve, returns the peers that may do better, as text.
-        # The default suits an engine that cannot be asked to choose another node.
-        self.better_peers: Callable[[str, Set[str]], str] = lambda _group, _unserved: ""
+        # Returns HealthExchange.candidates(). The default suits an engine that cannot be asked to choose another node.
+        self.ask_peers: Callable[[str, Callable[[Fitness], bool], bool], Optional[Dict[str, Fitness]]] = lambda *_: {}
 
     def config(self) -> Config:
         """Read the configuration file. It is only parsed again if its content has changed. Raises ConfigError."""

@@ -21,6 +21,8 @@ if TYPE_CHECKING:
 PATIENCE = 15.0
 # The same if the cloud has last delivered all of them to this node. Only the group's services wait for its answer.
 _SHORT_PATIENCE = 5.0
+# The same in a holder's later attempts. After an attempt without an answer, a single call may take all of its patience.
+LONG_CALL = 20.0
 
 # By address, why a VIP is pending; None for one that is served.
 Results = Dict[str, Optional[Pending]]
@@ -50,9 +52,10 @@ def reconcile(
     is_delivered = delivered.issuperset(vip.address for vip in asked)
     patience = config.pace("claim_timeout", _SHORT_PATIENCE if is_delivered else work.patience)
     crashes: List[str] = []
+    is_slow = Cause.NO_ANSWER in turn.failed().values()
 
     def assign() -> None:
-        _assign(node, config, asked, patience, work, results)
+        _assign(node, config, asked, work._replace(patience=patience), is_slow, results)
         work.fields["cloud_ms"] = node.milliseconds(began)
 
     calls = crash.start_thread(assign, crashes.append) if asked else None
@@ -75,11 +78,11 @@ def _assign(
     node: LocalNode,
     config: Config,
     vips: Sequence[Vip],
-    patience: float,
     work: Work,
+    is_slow: bool,
     results: Dict[str, "AssignResult"],
 ) -> None:
-    """Have the cloud deliver the VIPs here. Go on until the deadline only while some arrive within `patience`."""
+    """Have the cloud deliver the VIPs here. Go on until the deadline only while some arrive within the patience."""
 
     def attempt_failed(error: str) -> None:
         if "first_error" not in work.fields and not work.abort_reason():
@@ -91,7 +94,8 @@ def _assign(
 
     try:
         driver = node.cloud(config)
-        driver.attempt_failed = attempt_failed
+        driver.attempt_failed, patience = attempt_failed, work.patience
+        driver.call_seconds = max(driver.call_seconds, min(patience, LONG_CALL) * is_slow)
         while vips and work.deadline.remaining() > 0:
             driver.assign(vips, Deadline(node.clock, min(patience, work.deadline.remaining())), done, work.abort_reason)
             errors = [(vip, results[vip.address].error) for vip in vips]
@@ -147,12 +151,15 @@ def commit(node: LocalNode, claim: Claim) -> int:
     if dropped:
         node.netdev.remove(node.netdev.read(), dropped)
     node.state.write_claim(claim)
-    turn, earlier = node.turn(name), node.evidence(OF_CLAIM + name)
+    turn = node.turn(name)
     turn.store_failed(claim.failed())
     # A link's state is read afresh, so only the other failures stand until a success.
-    problem = describe({address: claim.pending[address] for address in turn.unserved(())})
-    is_transient, is_first = bool(problem and earlier and earlier.is_transient), not (before and before.complete)
-    record_evidence(node.state, node.clock, OF_CLAIM + name, problem, is_first, is_transient)
+    failed = {address: claim.pending[address] for address in turn.unserved(())}
+    earlier = node.evidence(OF_CLAIM + name)
+    is_transient = bool(earlier and earlier.is_transient) and {e.cause for e in failed.values()} == {Cause.NO_ANSWER}
+    record_evidence(
+        node.state, node.clock, OF_CLAIM + name, describe(failed), not (before and before.complete), is_transient
+    )
     return len(dropped)
 
 

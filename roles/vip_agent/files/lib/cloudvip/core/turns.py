@@ -7,6 +7,7 @@ peer claims them. So this node can serve them again while the API is down.
 """
 
 import contextlib
+import math
 from typing import Any, Dict, Iterable, Mapping, Optional, Set
 
 from cloudvip.base.clock import Clock
@@ -14,7 +15,7 @@ from cloudvip.base.model import Cause, Claim
 from cloudvip.base.state import State
 from cloudvip.core.evidence import OF_DELIVERY
 
-_FAILED, _RELEASED = "unserved-", "released-"
+_FAILED, _RELEASED, _TURN = "unserved-", "released-", "turn-"
 
 
 class Turn:
@@ -31,10 +32,30 @@ class Turn:
         with contextlib.suppress(OSError):
             self._state.update(_FAILED + self._group, {address: cause.value for address, cause in causes.items()})
 
+    def known_failed(self) -> Set[str]:
+        """Return the addresses whose failure the peers have been asked about."""
+        failed = self.failed()
+        return self._unserved(failed, (address for address, cause in failed.items() if cause is Cause.LINK))
+
+    def ask_at(self) -> Optional[float]:
+        """Return the monotonic time at which the holder asks its peers again, if it will."""
+        return (self._state.read(_TURN + self._group) or {}).get("ask_at")
+
+    def tries(self) -> int:
+        return int((self._state.read(_TURN + self._group) or {}).get("tries", 0))
+
+    def plan(self, ask_at: Optional[float], tries: int) -> None:
+        if (ask_at, tries) != (self.ask_at(), self.tries()):
+            with contextlib.suppress(OSError):
+                self._state.write(_TURN + self._group, {"ask_at": ask_at, "tries": tries})
+
     def unserved(self, without_link: Iterable[str], claim: Optional[Claim] = None) -> Set[str]:
         """Return the addresses that this node cannot serve, as far as it knows, given those that lack a link now."""
         claim = claim or self._state.held(self._group)
-        failed = claim.failed() if claim else self.failed()
+        gone = {address for address, each in claim.pending.items() if each.is_gone} if claim else set()
+        return self._unserved(claim.failed() if claim else self.failed(), without_link) - gone
+
+    def _unserved(self, failed: Mapping[str, Cause], without_link: Iterable[str]) -> Set[str]:
         of_cloud = {address for address, cause in failed.items() if cause in (Cause.REFUSED, Cause.NO_ANSWER)}
         of_kernel = {address for address, cause in failed.items() if cause is Cause.ADDRESS}
         return of_kernel.union(without_link, of_cloud and of_cloud - self.delivered())
@@ -44,7 +65,7 @@ class Turn:
         return set(self._delivery().get("addresses", ()))
 
     def delivered_at(self) -> float:
-        """Return the wall-clock time at which this node last got a VIP of the group; 0 if it never has."""
+        """Return the wall-clock time at which this node last got a VIP. It names that delivery, and orders nothing."""
         return float(self._delivery().get("at", 0.0))
 
     def confirm(self, addresses: Set[str]) -> None:
@@ -63,12 +84,12 @@ class Turn:
         return set(self._delivery().get("taken", ()))
 
     def released_at(self) -> float:
-        """Return the wall-clock time of the last release since the boot; 0 if there was none."""
-        return float((self._state.read(_RELEASED + self._group) or {}).get("at", 0.0))
+        """Return the monotonic time of the last release since the boot."""
+        return float((self._state.read(_RELEASED + self._group) or {}).get("at", -math.inf))
 
     def end(self) -> None:
         with contextlib.suppress(OSError):
-            self._state.write(_RELEASED + self._group, {"at": self._clock.now()})
+            self._state.write(_RELEASED + self._group, {"at": self._clock.monotonic()})
 
     def _delivery(self) -> Dict[str, Any]:
         return self._state.read(OF_DELIVERY + self._group) or self._durable.read(OF_DELIVERY + self._group) or {}

@@ -165,9 +165,9 @@ class Engine(abc.ABC):
         """Return the transport for the nodes' health messages. The default sends and receives nothing."""
         return HealthExchange(mover, config)
 
-    def withdraw_health(self, config: Config) -> None:
-        """Delete a health message that would outlast the health service. Raises ProcessError."""
-        del config
+    def withdraw_health(self, mover: Mover, config: Config) -> None:
+        """Undo the health service's message and last choices, as it has ended. Raises ProcessError and OSError."""
+        del mover, config
 
 
 def stopped_units(*units: str) -> Dict[str, Obstacle]:

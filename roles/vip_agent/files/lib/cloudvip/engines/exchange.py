@@ -8,7 +8,8 @@ from types import MappingProxyType
 from typing import Any, Callable, Collection, Dict, List, Mapping, NamedTuple, Optional, Sequence, Set, Tuple
 
 from cloudvip.base.config import Config, ConfigError
-from cloudvip.base.fitness import STALE, UNCERTAIN, Fitness
+from cloudvip.base.failover import SILENT
+from cloudvip.base.fitness import BARRED, STALE, UNCERTAIN, Fitness
 from cloudvip.base.generation import Generation, decode_generation
 from cloudvip.base.model import Group
 from cloudvip.base.netlink import NetlinkWatcher
@@ -16,15 +17,13 @@ from cloudvip.base.process import ProcessError
 from cloudvip.core.budget import VoluntaryMove, parse_moves
 from cloudvip.core.mover import Mover
 from cloudvip.core.pins import Pin, parse_pins
-from cloudvip.engines.peers import peers
 
 # Earlier versions reject a message without these fields, and could then not detect that they are out of date.
 _REQUIRED_BY_OLDER = {"unserved": {}, "why": "", "connections": "", "ineligible": ()}
 _NOT_REPORTED = Fitness((UNCERTAIN,), "it runs another version, or lacks the group (run site.yml)", temporary=False)
+_ADDRESSES = ("unserved", "failed", "without_link")
 _TO = ".."
 _NO_GROUPS: Mapping[str, Group] = MappingProxyType({})
-# The state file with this node's latest `flaws` and `unserved` for each group that has a flaw.
-OWN_FITNESS = "fitness"
 
 
 class HealthMessage(NamedTuple):
@@ -37,7 +36,7 @@ class HealthMessage(NamedTuple):
     holders: by group, the address of the other node that holds it, which an out-of-date peer may not know.
     moves, pins: the recent voluntary moves and the pins that it knows. failing_back: the groups that it hands back.
     starting: the held groups with an incomplete claim, or an essential unit whose start is not yet proved.
-    delivered_at: by group, when the cloud has last given it one of the VIPs.
+    delivered_at: see Turn.delivered_at(), by group. supersedes: the peers' such deliveries that came before its own.
     """
 
     revision: str
@@ -54,10 +53,11 @@ class HealthMessage(NamedTuple):
     failing_back: Sequence[str] = ()
     starting: Sequence[str] = ()
     delivered_at: Mapping[str, float] = {}
+    supersedes: Mapping[str, Sequence[float]] = {}
 
     def fitness_for(self, group: str, known: Generation) -> Fitness:
         """Return the node's fitness for a group. known: the caller's generation, which the node may not have seen."""
-        fitness = self.fitness.get(group, _NOT_REPORTED)
+        fitness = self.fitness.get(group) or (_NOT_REPORTED.with_flaw(BARRED) if self.fitness else _NOT_REPORTED)
         if self.generation.has_missed(known) and not fitness.has(STALE):
             return fitness.with_flaw(STALE, "out of date: it has missed a change (run site.yml)", temporary=False)
         return fitness
@@ -66,8 +66,10 @@ class HealthMessage(NamedTuple):
         """Serialize the message as JSON. It has to fit a packet, so equal fitness stands once, with ranges of VIPs."""
         shared: Dict[Fitness, List[str]] = {}
         for name, fitness in self.fitness.items():
-            shared.setdefault(fitness._replace(unserved=_ranges(fitness.unserved, groups.get(name))), []).append(name)
-        fields = dict(self._asdict(), generation=self.generation._asdict(), fitness=list(shared.items()))
+            shared.setdefault(_with_addresses(fitness, _ranges, groups.get(name)), []).append(name)
+        # Release 0.8.0 rejects a fitness with more than four fields.
+        fitness_fields = {"fitness": [(f[:4], names) for f, names in shared.items()], "more": [f[4:] for f in shared]}
+        fields = dict(self._asdict(), generation=self.generation._asdict(), **fitness_fields)
         return json.dumps({**fields, **_REQUIRED_BY_OLDER}, sort_keys=True, separators=(",", ":")).encode("ascii")
 
 
@@ -80,8 +82,8 @@ def decode(message: bytes, groups: Mapping[str, Group] = _NO_GROUPS) -> Optional
         return HealthMessage(
             str(fields["revision"]),
             {
-                str(group): Fitness(_texts(flaws), str(reason), _expanded(unserved, groups.get(group)), bool(temporary))
-                for (flaws, reason, unserved, temporary), names in fields.get("fitness", ())
+                str(group): _with_addresses(_fitness(*first, *more), _expanded, groups.get(group))
+                for (first, names), more in zip(fields.get("fitness", ()), fields.get("more", itertools.repeat(())))
                 for group in names
             },
             answered=None if fields.get("answered") is None else _texts(fields["answered"]),
@@ -96,9 +98,23 @@ def decode(message: bytes, groups: Mapping[str, Group] = _NO_GROUPS) -> Optional
             failing_back=_texts(fields.get("failing_back", ())),
             starting=_texts(fields.get("starting", ())),
             delivered_at={group: float(at) for group, at in fields.get("delivered_at", {}).items()},
+            supersedes={group: tuple(map(float, each)) for group, each in fields.get("supersedes", {}).items()},
         )
     except (ValueError, KeyError, TypeError, AttributeError, OverflowError, RecursionError):
         return None
+
+
+def _fitness(flaws: Any, reason: Any, unserved: Any, temporary: Any, *more: Any) -> Fitness:
+    failed, without_link, ports, tries = more or (unserved, unserved, (), 0)
+    return Fitness(
+        _texts(flaws), str(reason), unserved, bool(temporary), failed, without_link, _texts(ports), int(tries)
+    )
+
+
+def _with_addresses(
+    fitness: Fitness, convert: Callable[[Any, Optional[Group]], Any], group: Optional[Group]
+) -> Fitness:
+    return fitness._replace(**{field: convert(getattr(fitness, field), group) for field in _ADDRESSES})
 
 
 def _ranges(unserved: Sequence[str], group: Optional[Group]) -> Tuple[str, ...]:
@@ -133,9 +149,11 @@ class HealthExchange:
     """Transport for the nodes' health messages. This base class is a no-op. Methods raise ProcessError and OSError.
 
     interrupt: this watcher's event of a link or an address makes publish() return early.
+    renew: returns a message with the present state of the links, for a transport that answers requests.
     """
 
     interrupt: Optional[NetlinkWatcher] = None
+    renew: Optional[Callable[[HealthMessage], HealthMessage]] = None
 
     def __init__(self, mover: Mover, config: Config) -> None:
         self._mover, self._config = mover, config
@@ -152,9 +170,12 @@ class HealthExchange:
         """Query the peers, and return the health of each one that reports it, by node name."""
         return {}
 
-    def candidates(self, group: str, is_enough: Callable[[Fitness], bool]) -> Dict[str, Fitness]:
-        """Return the present fitness of the living peers for a group, quickly. It may stop at one that `is_enough`."""
-        del group, is_enough
+    def candidates(self, group: str, is_enough: Callable[[Fitness], bool], is_urgent: bool) -> Dict[str, Fitness]:
+        """Return the present fitness of the peers that the engine may elect for a group, or SILENT, quickly.
+
+        It may stop at a peer that `is_enough`. is_urgent: the group serves nothing, so it waits less for answers.
+        """
+        del group, is_enough, is_urgent
         return {}
 
     def cached(self) -> Dict[str, HealthMessage]:
@@ -181,19 +202,17 @@ class HealthExchange:
         """Stop publishing this node's health."""
 
 
-def better_peers(
-    mover: Mover, exchange_of: Callable[[Mover, Config], HealthExchange], group: str, unserved: Set[str]
-) -> str:
-    """Ask the peers, and return those that may do better than this holder, which cannot serve `unserved`."""
-    flaws, defects = (mover.state.read(OWN_FITNESS) or {}).get(group, ((), ()))
-    own = Fitness(flaws, unserved=(*unserved, *defects))
+def ask_peers(
+    mover: Mover,
+    exchange_of: Callable[[Mover, Config], HealthExchange],
+    group: str,
+    is_enough: Callable[[Fitness], bool],
+    is_urgent: bool,
+) -> Optional[Dict[str, Fitness]]:
+    """Return HealthExchange.candidates(). After an error, a group that serves a part gets None, and asks again."""
     try:
-        config = mover.config()
-        with contextlib.closing(exchange_of(mover, config)) as exchange:
-            found = exchange.candidates(group, lambda peer: peer.may_do_better(own))
-        has_nothing_to_lose = unserved.issuperset(vip.address for vip in config.group(group).vips)
+        with contextlib.closing(exchange_of(mover, mover.config())) as exchange:
+            return exchange.candidates(group, is_enough, is_urgent)
     except (ConfigError, ProcessError, OSError) as error:
-        return f"a peer that cannot be asked ({error})"
-    # A silent peer is usually dead, but it may only lack its health service.
-    silent = [name for name in peers(config).values() if not found and has_nothing_to_lose]
-    return " or ".join(sorted(silent or (name for name, peer in found.items() if peer.may_do_better(own))))
+        mover.log.warning(f"{group}: the peers cannot be asked: {error}")
+        return {"a peer": SILENT} if is_urgent else None

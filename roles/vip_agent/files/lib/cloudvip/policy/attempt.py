@@ -62,8 +62,8 @@ class Attempt:
                 if decision.kind != RECOVERY:
                     self.spent[group] = MoveBudget(self._mover).spend(group, self._config.node).key
         yield from self._await(_CONFIRMATION, "confirmed the move", self._has_confirmed)
-        thread = crash.start_thread(self._move)
-        while thread.is_alive():
+        thread = crash.start_thread(self._move) if self.due else None
+        while thread and thread.is_alive():
             yield True
 
     def _is_ready(self, group: str, peer: HealthMessage) -> bool:

@@ -1,13 +1,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decide from the nodes' fitness whether a group leaves its live holder. No input or output.
 
-The engine recovers from a dead holder, from a failed check or service, and from a VIP that has just failed, without
-this module.
+The engine recovers from a dead holder and from a failed check or service without this module. So do the claim and the
+monitor from a VIP that has just failed, by the same rule as here: see base/failover.py.
 """
 
-from typing import List, Mapping, NamedTuple, Optional, Sequence
+from typing import AbstractSet, List, Mapping, NamedTuple, Optional, Sequence
 
 from cloudvip.base.clock import duration
+from cloudvip.base.failover import successors
 from cloudvip.base.fitness import (
     BEHIND,
     FAILED,
@@ -40,7 +41,7 @@ class Situation(NamedTuple):
     peers: the fitness of the peers that report one. steady: for how long each node's fitness has been unchanged.
     moves: the ages of the moves in the budget. since_attempt: the time since the holder's last attempt failed.
     since_run: the time since a playbook run, 0 during one. preferred: the node to fail back to after `delay`, if any.
-    pinned: why a person wants the group to stay.
+    pinned: why a person wants the group to stay. addresses: see Claim.servable().
     """
 
     holder: str
@@ -54,6 +55,11 @@ class Situation(NamedTuple):
     preferred: str
     delay: int
     pinned: str
+    addresses: AbstractSet[str] = frozenset()
+
+    @property
+    def grace(self) -> int:
+        return _GRACE if self.since_run else _RUN_GRACE
 
 
 class MoveDecision(NamedTuple):
@@ -78,7 +84,7 @@ def decide(situation: Situation) -> MoveDecision:
 
 def accepts(target: Fitness, holder: Fitness) -> bool:
     """Return whether a planned move loses nothing. A defect that the holder has too makes nothing worse."""
-    return not target.has(*NOT_READY) and set(target.unserved) <= set(holder.unserved)
+    return not target.has(*NOT_READY) and target.defects() <= holder.defects()
 
 
 def is_last_choice(standby: Fitness, holder: Fitness, was_last_choice: bool, peers: Sequence[Fitness] = ()) -> bool:
@@ -86,7 +92,7 @@ def is_last_choice(standby: Fitness, holder: Fitness, was_last_choice: bool, pee
     if holder.has(INCOMPLETE):
         # Any node that knows all VIPs comes first, or two stale nodes would hand the group to each other.
         return standby.has(*UNABLE)
-    if standby.may_do_better(holder) and not any(peer.may_do_better(standby) for peer in peers):
+    if standby.is_healthier_than(holder) and not any(peer.is_healthier_than(standby) for peer in peers):
         # The holder wants to give the group to such a node, whatever its flaws, and keepalived takes no target.
         return False
     # If all of several peers are flawed too, an old failure must not keep this node from getting its turn.
@@ -103,10 +109,15 @@ def failback_reason(node: str, delay: int) -> str:
 def _recover(situation: Situation) -> MoveDecision:
     """Hand over a group with a VIP that nobody serves. A recovery has neither a budget nor an off switch."""
     own, peers = situation.own, situation.peers
-    if own.has(PENDING) and not own.has(INCOMPLETE):
-        return _to_fittest(situation, RECOVERY, [node for node in peers if peers[node].serves_more_than(own)], ())
-    able = [node for node, peer in peers.items() if set(peer.unserved) <= set(own.unserved) and not peer.has(FAILED)]
-    return _to_fittest(situation, RECOVERY, able, ()) if own.has(INCOMPLETE) else MoveDecision()
+    if own.has(INCOMPLETE):
+        able = [node for node, peer in peers.items() if peer.defects() <= own.defects() and not peer.has(FAILED)]
+        return _to_fittest(situation, RECOVERY, able, ())
+    if not own.has(PENDING):
+        return MoveDecision()
+    targets = successors(own, peers, situation.addresses)
+    if targets:
+        return _when_steady(situation, RECOVERY, targets, ())
+    return _to_none(situation, RECOVERY, [node for node in peers if peers[node].serves_more_than(own)])
 
 
 def _give_way(situation: Situation) -> MoveDecision:
@@ -116,23 +127,34 @@ def _give_way(situation: Situation) -> MoveDecision:
         return MoveDecision(GIVING_WAY, "cloudvip_give_way is false", is_stuck=True)
     if decision.targets and len(situation.moves) >= MAX_MOVES:
         return MoveDecision(GIVING_WAY, _TOO_OFTEN, is_stuck=True)
-    return decision if situation.own.unserved and not situation.own.has(PENDING) else MoveDecision()
+    return decision if situation.own.defects() and not situation.own.has(PENDING) else MoveDecision()
 
 
 def _to_fittest(situation: Situation, kind: str, nodes: List[str], moves: Sequence[float]) -> MoveDecision:
-    peers, grace = situation.peers, _GRACE if situation.since_run else _RUN_GRACE
-    if not nodes or situation.steady[situation.holder] < grace:
-        return MoveDecision(kind, f"no other node has been fitter for {grace} s")
-    unfit = [node for node in nodes if peers[node].has(*UNABLE)]
-    unfit += [node for node in nodes if not situation.own.has(INCOMPLETE) and peers[node].loses_service(situation.own)]
-    fit = [node for node in nodes if node not in unfit and not peers[node].has(*NO_TARGET)]
-    if not fit:
-        reasons = (f"{node} would not take over: {peers[node].reason}" for node in nodes)
-        return MoveDecision(kind, ". ".join(reasons), is_stuck=bool(unfit))
-    targets = [node for node in fit if situation.steady[node] >= grace]
+    peers = situation.peers
+    fit = [node for node in nodes if not (_is_unfit(situation, node) or peers[node].has(*NO_TARGET))]
+    fit.sort(key=lambda node: (len(peers[node].defects()), len(peers[node].flaws), node))
+    return _when_steady(situation, kind, fit, moves) if fit else _to_none(situation, kind, nodes)
+
+
+def _is_unfit(situation: Situation, node: str) -> bool:
+    peer, own = situation.peers[node], situation.own
+    return peer.has(*UNABLE) or (peer.loses_service(own) and not own.has(INCOMPLETE))
+
+
+def _to_none(situation: Situation, kind: str, rejected: List[str]) -> MoveDecision:
+    if not rejected or situation.steady[situation.holder] < situation.grace:
+        return MoveDecision(kind, f"no other node has been fitter for {situation.grace} s")
+    reasons = (f"{node} would not take over: {situation.peers[node].reason}" for node in rejected)
+    return MoveDecision(kind, ". ".join(reasons), is_stuck=any(_is_unfit(situation, node) for node in rejected))
+
+
+def _when_steady(situation: Situation, kind: str, nodes: List[str], moves: Sequence[float]) -> MoveDecision:
+    if situation.steady[situation.holder] < situation.grace:
+        return _to_none(situation, kind, [])
+    targets = [node for node in nodes if situation.steady[node] >= situation.grace]
     if not targets or min([situation.since_attempt, *moves]) < _PAUSE:
         return MoveDecision(kind, "it is about to move to a fitter node")
-    targets.sort(key=lambda node: (len(peers[node].unserved), len(peers[node].flaws), node))
     return MoveDecision(kind, situation.own.reason, targets)
 
 

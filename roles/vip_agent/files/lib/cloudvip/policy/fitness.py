@@ -7,6 +7,7 @@ from typing import Dict, FrozenSet, Mapping, NamedTuple, Optional, Sequence, Set
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config
 from cloudvip.base.fitness import (
+    BARRED,
     BEHIND,
     DEGRADED,
     FAILED,
@@ -21,6 +22,7 @@ from cloudvip.base.fitness import (
     UNSYNCED,
     Fitness,
 )
+from cloudvip.base.model import Group
 from cloudvip.base.netdev import Interface, link_faults
 from cloudvip.core.budget import HOUR
 from cloudvip.core.evidence import OF_CLAIM
@@ -34,10 +36,12 @@ from cloudvip.report.doctor import SERVING
 from cloudvip.report.doctor.generation import OUT_OF_DATE, missed_change
 from cloudvip.report.doctor.node import ExaminedNode
 from cloudvip.report.doctor.services import failed_services
-from cloudvip.report.verdict import NOT_FORWARDING, UNKNOWN, UNSERVED, NodeVerdict, VerdictReason
+from cloudvip.report.verdict import BROKEN, CHECK, NOT_FORWARDING, UNKNOWN, UNSERVED, NodeVerdict, VerdictReason
 
 # The flaw for each kind of failure. All other kinds make the node UNFIT.
 _FLAWS = {UNSERVED: DEGRADED, NOT_FORWARDING: DEGRADED, UNKNOWN: UNCERTAIN, OUT_OF_DATE: STALE}
+# The further flaws of some kinds: fresh facts, which a failover has to respect.
+_FACTS = {MAINTENANCE: BARRED, CHECK: BARRED, BROKEN: SERVICE_FAILS}
 # Maximum total length of the texts and remedies in a fitness, which has to fit into a packet.
 _MAX_TEXT = 640
 # How long a failed claim or service makes one of three or more nodes the last choice.
@@ -49,7 +53,7 @@ _FAILURES_UNTIL_NO_PREEMPTION = 3
 class Probe(NamedTuple):
     """The failures of doctor's quick steps, and the addresses of the VIPs that they keep this node from serving.
 
-    closed_ports: see ExaminedNode. without_link: those addresses whose links are down, which is quick to renew.
+    closed_ports: see ExaminedNode. without_link: the further addresses whose links are down.
     """
 
     reasons: Sequence[VerdictReason]
@@ -66,7 +70,9 @@ def probe(mover: Mover, config: Config) -> Probe:
     # If the interfaces could not be read, the later findings wrongly report them as missing.
     if not node.interfaces:
         return Probe(reasons[:1], set())
-    return Probe(reasons, node.unserved, node.closed_ports, without_link(config, node.interfaces))
+    # A lost link is kept apart, because it is read more often.
+    lost = without_link(config, node.interfaces)
+    return Probe(reasons, node.unserved - lost, node.closed_ports, lost)
 
 
 def without_link(config: Config, interfaces: Optional[Sequence[Interface]]) -> FrozenSet[str]:
@@ -97,7 +103,7 @@ def fitness_of(
         if services:
             text = f"{services[0]} has failed there (repair it; then move the group there, or cloudvip reset-damping)"
             fitness = fitness.with_flaw(UNPROVEN).with_flaw(SERVICE_FAILS, text)
-        elif claim and claim.problem:
+        elif claim and claim.problem and not claim.is_transient:
             fitness = fitness.with_flaw(UNPROVEN, "its last attempt to serve has failed (see cloudvip doctor there)")
         # A third node must get its turn even if a service takes minutes to fail. Only the priority limits preemption.
         recent = failures.within(_LAST_CHOICE_SECONDS)
@@ -106,15 +112,27 @@ def fitness_of(
             fitness = fitness.with_flaw(SUSPECT, "the group has recently failed there (cloudvip reset-damping)")
         if failures.flapping():
             fitness = fitness.with_flaw(FLAPPING, "the group is flapping there")
-        held, addresses = mover.state.held(name), {vip.address for vip in group.vips}
-        unserved = mover.turn(name).unserved(probed.without_link) & addresses
-        if unserved and not fitness.has(DEGRADED):
-            fitness = fitness.with_flaw(DEGRADED, f"it cannot serve {min(unserved)} (see cloudvip doctor there)")
-        if held and unserved.intersection(held.failed()):
-            fitness = fitness.with_flaw(PENDING)
-        unserved.update(probed.closed_ports.get(name, ()), probed.unserved & addresses)
-        found[name] = fitness._replace(unserved=tuple(sorted(unserved)))
+        fitness = fitness._replace(closed_ports=tuple(sorted(probed.closed_ports.get(name, ()))))
+        found[name] = with_vips(fitness, mover, group, probed)
     return found
+
+
+def with_vips(fitness: Fitness, mover: Mover, group: Group, probed: Probe) -> Fitness:
+    """Return a fitness with the VIPs that this node cannot serve."""
+    held, turn, addresses = mover.state.held(group.name), mover.turn(group.name), {vip.address for vip in group.vips}
+    addresses -= {address for address, each in held.pending.items() if each.is_gone} if held else set()
+    failed = turn.unserved(probed.without_link) & addresses
+    if failed and not fitness.has(DEGRADED):
+        fitness = fitness.with_flaw(DEGRADED, f"it cannot serve {min(failed)} (see cloudvip doctor there)")
+    if held and failed.intersection(held.failed()):
+        fitness = fitness.with_flaw(PENDING)
+    unserved = failed | (probed.unserved & addresses)
+    return fitness._replace(
+        unserved=tuple(sorted(unserved)),
+        failed=tuple(sorted(failed)),
+        without_link=tuple(sorted(probed.without_link & addresses)),
+        tries=turn.tries(),
+    )
 
 
 def _summary(reasons: Sequence[VerdictReason]) -> Fitness:
@@ -127,4 +145,5 @@ def _summary(reasons: Sequence[VerdictReason]) -> Fitness:
         longest = _MAX_TEXT // (2 * len(by_kind))
         text = str(reason._replace(text=reason.text[:longest], remedy=reason.remedy[:longest]))
         fitness = fitness.with_flaw(_FLAWS.get(kind, UNFIT), text, reason.temporary)
+        fitness = fitness.with_flaw(_FACTS[kind]) if kind in _FACTS else fitness
     return fitness

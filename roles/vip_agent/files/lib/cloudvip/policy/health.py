@@ -9,6 +9,7 @@ from typing import Dict, Mapping, NoReturn, Optional, Set
 from cloudvip.base import systemd
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config, ConfigError
+from cloudvip.base.failover import SILENT, successors
 from cloudvip.base.fitness import (
     FLAPPING,
     INCOMPLETE,
@@ -23,7 +24,7 @@ from cloudvip.base.interfaces import InterfaceConfigurator, as_command, vip_inte
 from cloudvip.base.mtu import Mtus
 from cloudvip.base.netdev import NetdevError
 from cloudvip.base.netlink import WITH_IPV6, NetlinkWatcher
-from cloudvip.base.state import FAILING_BACK, HANDING_OVER, MOVING
+from cloudvip.base.state import FAILING_BACK, HANDING_OVER, MOVING, OWN_FITNESS
 from cloudvip.core.budget import MoveBudget
 from cloudvip.core.failures import NO_STABLE_PEER
 from cloudvip.core.mover import Mover
@@ -32,14 +33,14 @@ from cloudvip.core.router.settings import routing_of
 from cloudvip.core.run_lease import is_playbook_running
 from cloudvip.core.services import starting_groups
 from cloudvip.engines.engine import Engine
-from cloudvip.engines.exchange import OWN_FITNESS, HealthExchange, HealthMessage
+from cloudvip.engines.exchange import HealthExchange, HealthMessage
 from cloudvip.engines.peers import peers
 from cloudvip.engines.registry import active_engine
 from cloudvip.engines.steering import MoveError
 from cloudvip.policy.claim_review import ClaimReview
 from cloudvip.policy.decision import failback_reason, is_last_choice
 from cloudvip.policy.examiner import Examiner
-from cloudvip.policy.fitness import Probe, fitness_of, probe, without_link
+from cloudvip.policy.fitness import Probe, fitness_of, probe, with_vips, without_link
 from cloudvip.policy.outdated import GenerationCheck, addresses_of
 from cloudvip.policy.placement import Placement
 from cloudvip.policy.source_check_watch import SourceCheckWatch
@@ -82,6 +83,7 @@ class HealthLoop:
         self._claim_review = ClaimReview(mover, config)
         self._source_check_watch = SourceCheckWatch(mover, config)
         self._examiner, self._placement = Examiner(mover), Placement(mover, config, engine, exchange)
+        exchange.renew = self._renewed
 
     def step(self, has_changed: bool) -> None:
         """Run one round: read the peers' health, update this node's, move groups if due, and publish the result.
@@ -93,7 +95,7 @@ class HealthLoop:
         others = self._exchange.cached()
         self._generation_check.step(others)
         self._store_hints(others)
-        self._claim_review.step(others, self._probed.unserved)
+        self._claim_review.step(self._message, others)
         has_changed |= self._source_check_watch.step(others)
         budget.merge(move for health in others.values() for move in health.moves)
         pins = merge_pins(mover, self._config.node, (health.pins for health in others.values()))
@@ -103,7 +105,7 @@ class HealthLoop:
         is_wanted = any(self._is_wanted(group, holder) for group, holder in holders.items())
         examiner.step(self._exchange.requests(), awaits_group=is_wanted or not away.isdisjoint(self._preferring))
         # Not every change causes a netlink event, so probe more often while a move may depend on the result.
-        interval = 2 * _ROUND if any(holder.unserved for holder in holders.values()) else _PROBE_EVERY
+        interval = 2 * _ROUND if any(holder.defects() for holder in holders.values()) else _PROBE_EVERY
         if has_changed or (was_busy and not examiner.is_busy) or mover.clock.monotonic() >= self._probed_at + interval:
             self._probe()
         own = self._refreshed(others)._replace(
@@ -119,7 +121,7 @@ class HealthLoop:
     def _publish(self, holders: Mapping[str, Fitness], others: Mapping[str, HealthMessage], seconds: float) -> None:
         """Publish this node's health for `seconds`, and again as soon as a link or an address changes.
 
-        A holder that has lost a link asks the peers at once, and must learn whether they have lost it too.
+        A holder that has lost a link reads the peers' health at once, and must learn whether they have lost it too.
         """
         pause = Deadline(self._mover.clock, seconds)
         while True:
@@ -137,26 +139,34 @@ class HealthLoop:
     def _refreshed(self, others: Mapping[str, HealthMessage]) -> HealthMessage:
         """Return the latest message with what this node holds and can serve now."""
         mover, held = self._mover, self._mover.state.claimed_groups()
-        return self._message._replace(
+        # First, because the fitness depends on the deliveries.
+        return self._claim_review.deliveries(self._message, others)._replace(
             held=held,
             starting=starting_groups(self._config.file, mover.state, held),
             fitness=self._fitness(others),
-            delivered_at={group: mover.turn(group).delivered_at() for group in self._config.groups},
         )
+
+    def _renewed(self, message: HealthMessage) -> HealthMessage:
+        """Return a message with the present state of the links. This runs in the thread that answers the peers."""
+        mover, groups = self._mover, self._config.groups
+        probed = self._probed._replace(without_link=without_link(self._config, mover.interfaces()))
+        return message._replace(fitness={g: with_vips(f, mover, groups[g], probed) for g, f in message.fitness.items()})
 
     def _is_wanted(self, group: str, holder: Fitness) -> bool:
         """Return whether a holder would hand its group to this node in a recovery, unless doctor objects."""
         own = self._message.fitness.get(group, holder)
         return group not in self._message.held and (
-            holder.has(INCOMPLETE) or (holder.has(PENDING) and own.serves_more_than(holder))
+            holder.has(INCOMPLETE) or (holder.has(PENDING) and set(own.failed) < set(holder.failed))
         )
 
     def _probe(self) -> None:
         before, self._probed = self._probed, probe(self._mover, self._config)
         self._probed_at = self._mover.clock.monotonic()
-        if (self._probed.unserved or self._probed.closed_ports) and self._probed.reasons != before.reasons:
+        if (
+            self._probed.unserved or self._probed.closed_ports or self._probed.without_link
+        ) and self._probed.reasons != before.reasons:
             self._mover.log.warning(f"health: cannot serve all VIPs: {self._probed.reasons[0].text}")
-        elif (before.unserved or before.closed_ports) and not self._probed.reasons:
+        elif before.reasons and not self._probed.reasons:
             self._mover.log.info("health: can serve all groups again")
 
     def _fitness(self, others: Mapping[str, HealthMessage]) -> Dict[str, Fitness]:
@@ -176,9 +186,26 @@ class HealthLoop:
         rivals = [health.fitness.get(group, Fitness()) for health in others.values()]
         # A peer's turn that has only begun may fail at any moment, and the engine then elects the next node at once.
         settled = [health.fitness.get(group, Fitness()) for health in others.values() if group not in health.starting]
-        if settled and all(map(fitness.may_do_better, settled)):
+        holder = holders.get(group, Fitness())
+        if self._is_next(group, holder, others) or (settled and all(map(fitness.is_healthier_than, settled))):
             return is_rejected
-        return is_rejected or is_last_choice(fitness, holders.get(group, Fitness()), group in self._last_choice, rivals)
+        return (
+            is_rejected
+            or bool(fitness.tries and holder.failed)
+            or is_last_choice(fitness, holder, group in self._last_choice, rivals)
+        )
+
+    def _is_next(self, group: str, holder: Fitness, others: Mapping[str, HealthMessage]) -> bool:
+        """Return whether this node is the first to which a holder with failed VIPs would leave the group."""
+        if not holder.failed:
+            return False
+        own, addresses = self._message.fitness[group], {vip.address for vip in self._config.groups[group].vips}
+        # A silent node may be dead, so it comes first only in every other round of turns.
+        standbys = {node: SILENT for node in peers(self._config).values() if node not in others and own.tries % 2}
+        standbys.update(
+            (n, h.fitness_for(group, self._message.generation)) for n, h in others.items() if group not in h.held
+        )
+        return successors(holder, {**standbys, self._config.node: own}, addresses, True)[:1] == [self._config.node]
 
     def _store_hints(self, others: Mapping[str, HealthMessage]) -> None:
         """Store the peers' data that a claim needs: whether it is paced, and whether it is a failback."""
@@ -209,11 +236,11 @@ def compare_once(mover: Mover) -> None:
 
 
 def withdraw(mover: Mover) -> None:
-    """Tell the peers that the health service has ended. Raises ProcessError."""
+    """Tell the peers that the health service has ended. Raises ProcessError and OSError."""
     # A teardown may have removed the configuration or the engine.
     with contextlib.suppress(ConfigError, MoveError):
         config = mover.config()
-        active_engine(config).withdraw_health(config)
+        active_engine(config).withdraw_health(mover, config)
 
 
 def watch(mover: Mover) -> NoReturn:

@@ -5,7 +5,7 @@ import math
 from typing import Dict, List, Mapping, Optional, Tuple
 
 from cloudvip.base.config import Config
-from cloudvip.base.fitness import DEGRADED, INCOMPLETE, NO_TARGET, PENDING, UNCERTAIN, UNHEALTHY, Fitness
+from cloudvip.base.fitness import BARRED, DEGRADED, INCOMPLETE, NO_TARGET, PENDING, STALE, UNCERTAIN, UNHEALTHY, Fitness
 from cloudvip.base.move_kinds import FAILBACK
 from cloudvip.core.budget import MoveBudget
 from cloudvip.core.events import STAYED, record_event
@@ -68,8 +68,9 @@ class Placement:
         peers = {node: self._fitness(group, own, health) for node, health in others.items()}
         # Only a change that matters restarts a node's timer.
         conditions: List[Tuple[str, object]] = [(config.node, tuple(map(fitness.has, _HOLDER_FLAWS)))]
-        conditions += [(node, (f.unserved, f.has(*UNHEALTHY))) for node, f in peers.items()]
+        conditions += [(node, (frozenset(f.defects()), f.has(*UNHEALTHY))) for node, f in peers.items()]
         self._since[group] = {each: self._since[group].get(each, now) for each in conditions}
+        claim = self._mover.state.held(group)
         spent = self._attempt.spent.get(group) if self._attempt else None
         pinned = f"{config.node} is in maintenance" if self._mover.maintenance.read() else ""
         if own.pins.get(group, Pin()).node == config.node:
@@ -86,12 +87,20 @@ class Placement:
             preferred=config.preferred_nodes.get(group, ""),
             delay=config.failback_delay,
             pinned=pinned,
+            addresses=claim.servable() if claim else set(),
         )
 
     def _fitness(self, group: str, own: HealthMessage, peer: HealthMessage) -> Fitness:
         """Return a peer's fitness. A peer with another program or configuration may only seem to be fitter."""
         fitness = peer.fitness_for(group, own.generation)
         is_comparable = peer.revision == own.revision or own.generation.has_missed(peer.generation)
+        # The VIPs that a peer does not know are as lost there as those without a link.
+        known = (peer.groups or own.groups or {}).get(group, ())
+        unknown = set((own.groups or {}).get(group, ())).difference(known) if fitness.has(STALE) else set()
+        fitness = fitness._replace(failed=tuple(unknown.union(fitness.failed)))
+        # No planned move can begin while a run changes the groups.
+        if self._config.former_groups or (own.in_run and not is_comparable):
+            fitness = fitness.with_flaw(BARRED)
         if fitness.has(*NO_TARGET) or (is_comparable and not self._config.former_groups):
             return fitness
         return fitness.with_flaw(UNCERTAIN, "a change has not reached all nodes (run site.yml)")

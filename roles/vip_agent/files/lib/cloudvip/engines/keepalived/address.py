@@ -66,7 +66,7 @@ class AddressGuard:
             waits = name in standby and self._silent.get(name, 0) < _SILENT_ROUNDS
             weight = FAULT if waits or cut_off else NEUTRAL
             if self._weights.get(name) != weight:
-                mover.state.write(_TRACKED + name, weight)
+                mover.state.overwrite(_TRACKED + name, weight)
                 self._weights[name] = weight
         self._on_change(interfaces)
         self._report(str(lost or cut_off))

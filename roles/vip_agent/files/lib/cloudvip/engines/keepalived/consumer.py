@@ -23,13 +23,14 @@ from cloudvip.base.netdev import LOOPBACK, Interface
 from cloudvip.base.process import leave
 from cloudvip.core.mover import Mover
 from cloudvip.core.succession import predecessors
-from cloudvip.engines.exchange import better_peers
+from cloudvip.core.withheld import HEARD_PEER
+from cloudvip.engines.exchange import ask_peers
 from cloudvip.engines.keepalived.address import AddressGuard
 from cloudvip.engines.keepalived.config import FIFO, KEEPALIVED, election_seconds, router_ids, tolerated_silence
 from cloudvip.engines.keepalived.exchange import VrrpHealthExchange
 from cloudvip.engines.keepalived.fault import WORKER, has_stepped_down, set_fault
 from cloudvip.engines.keepalived.repair import repair
-from cloudvip.engines.keepalived.states import has_instance, instances, record_state
+from cloudvip.engines.keepalived.states import corrupt_states, has_instance, instances, last_state, record_state
 from cloudvip.engines.keepalived.worker import VrrpWorker, held_until
 
 PROGRAM = "/usr/sbin/cloudvip"
@@ -90,7 +91,7 @@ class Consumer:
         self._mover = mover
         self._keepalived = keepalived
         mover.stall_limit = _STALL_LIMIT
-        mover.better_peers = partial(better_peers, mover, VrrpHealthExchange)
+        mover.ask_peers = partial(ask_peers, mover, VrrpHealthExchange)
         self._fifo = fifo
         self._make_worker = make_worker
         self._workers: Dict[str, VrrpWorker] = {}
@@ -103,6 +104,7 @@ class Consumer:
         # The time at which keepalived started; far in the past if it was running before this process.
         self._began = -math.inf
         self._next_repair = 0.0
+        self._backup_since = {n: -math.inf for n in instances(mover.state) if last_state(mover.state, n) == "BACKUP"}
         self._held_until = held_until(mover)
 
     def run(self) -> NoReturn:
@@ -134,8 +136,11 @@ class Consumer:
             self._next_repair = now + _REPAIR_EVERY
             with contextlib.suppress(ConfigError, OSError):
                 for name in self._mover.config().vrrp:
-                    if has_stepped_down(self._mover, name):
+                    # A new group gets its track file now, because /run may be full when the file is needed.
+                    if has_stepped_down(self._mover, name) is not False:
                         set_fault(self._mover, name)
+            for name in corrupt_states(self._mover.state):
+                record_state(self._mover.state, name, _MASTER if self._is_master(name) else "BACKUP")
             # A keepalived that is starting may have no socket yet.
             if now >= self._began + self._election_seconds():
                 repair(self._mover)
@@ -205,13 +210,20 @@ class Consumer:
     def _handle(self, event: VrrpEvent) -> None:
         if event.vrrp_state:
             self._mover.log.decision("vrrp", event.instance, event.vrrp_state.lower())
+        now = self._mover.clock.monotonic()
+        # Only a master's adverts keep a node a backup for longer than an election.
+        if event.vrrp_state and now > self._backup_since.pop(event.instance, now) + self._election_seconds():
+            with contextlib.suppress(OSError):
+                self._mover.state.update(HEARD_PEER, {"heard": True})
+        if event.vrrp_state == "BACKUP":
+            self._backup_since[event.instance] = now
         if event.vrrp_state == _MASTER:
-            self.worker(event.instance).promote(
-                alone=self._mover.clock.monotonic() < self._began + self._election_seconds()
-            )
+            self.worker(event.instance).promote(alone=now < self._began + self._election_seconds())
         elif event.vrrp_state:
             # A FAULT that cloudvip did not cause means a failed health check or heartbeat, so the release is unplanned.
-            self._demote(event.instance, event.vrrp_state != _FAULT or has_stepped_down(self._mover, event.instance))
+            self._demote(
+                event.instance, event.vrrp_state != _FAULT or bool(has_stepped_down(self._mover, event.instance))
+            )
         if event.vrrp_state:
             record_state(self._mover.state, event.instance, event.vrrp_state)
         if event.contested:

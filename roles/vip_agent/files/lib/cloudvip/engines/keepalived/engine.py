@@ -22,7 +22,7 @@ from cloudvip.engines.exchange import HealthExchange
 from cloudvip.engines.keepalived.adverts import Adverts, has_socket, listen
 from cloudvip.engines.keepalived.config import FIFO, KEEPALIVED
 from cloudvip.engines.keepalived.confinement import confinement
-from cloudvip.engines.keepalived.exchange import VrrpHealthExchange
+from cloudvip.engines.keepalived.exchange import VrrpHealthExchange, set_last_choice
 from cloudvip.engines.keepalived.fault import has_stepped_down
 from cloudvip.engines.keepalived.states import has_instance, last_state
 from cloudvip.engines.keepalived.steering import VrrpSteering, stand_aside
@@ -83,6 +83,9 @@ class KeepalivedEngine(Engine):
     def exchange(self, mover: Mover, config: Config) -> HealthExchange:
         return VrrpHealthExchange(mover, config)
 
+    def withdraw_health(self, mover: Mover, config: Config) -> None:
+        set_last_choice(mover, config, ())
+
 
 def _instances(mover: Mover, config: Config) -> EngineStatus:
     """Return the engine's status from the VRRP instances of a running keepalived. Raises OSError."""
@@ -135,6 +138,8 @@ def _instance(mover: Mover, config: Config, group: str, router: int, adverts: Ad
     fault, journal = f"keepalived is in FAULT for group {group}: ", "journalctl -u keepalived -u cloudvip-vrrp"
     if vrrp_state == "FAULT" and not has_stepped_down(mover, group):
         return [Obstacle(fault + "a health check fails, or the heartbeat's link is down", journal, TRACKED, (group,))]
+    if not vrrp_state and not accepted:
+        return [Obstacle(f"the VRRP state of group {group} is not recorded", "look again in 5 s; see " + journal)]
     if vrrp_state != "MASTER" and others and not accepted:
         text = f"it does not hear {' or '.join(others.values())}: no VRRP advert of group {group} arrives at this node"
         return [Obstacle(text, f"unless the other nodes are down, {remedy}")]

@@ -9,12 +9,16 @@ import contextlib
 import errno
 import select
 import socket
-from typing import Callable, Collection, Dict, Iterable, Iterator, Optional, Set, Tuple
+import threading
+from typing import Callable, Collection, Dict, Iterable, Iterator, List, Optional, Set, Tuple
 
+from cloudvip.base import crash
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config
-from cloudvip.base.fitness import UNFIT, Fitness
+from cloudvip.base.failover import SILENT
+from cloudvip.base.fitness import BARRED, UNFIT, Fitness
 from cloudvip.base.generation import generation_of
+from cloudvip.base.process import leave
 from cloudvip.core.mover import Mover
 from cloudvip.engines.exchange import HealthExchange, HealthMessage, decode
 from cloudvip.engines.keepalived.adverts import connect, has_socket
@@ -28,10 +32,10 @@ _REQUEST, _REPLY = b"\x30\x00cloudvip?", b"\x30\x00cloudvip!"
 # Prefix of the track file whose number keepalived adds to an instance's priority, and the weight that makes this node
 # the last choice. The playbook assigns priorities from 40 to 240.
 _WEIGHT, _LAST_CHOICE = "unhealthy-", -201
-# Seconds to wait for the peers' replies. A peer may be busy with its own health probes.
+# Seconds to wait for the peers' replies.
 _REPLY_TIMEOUT = 2.0
-# The same while a VIP waits for the result. If a peer is later, the health service hands the group over to it.
-_QUICK_TIMEOUT = 1.0
+# The same while a VIP waits for the result, and while a whole group does. A peer that is later counts as silent.
+_QUICK_TIMEOUT, _URGENT_TIMEOUT = 1.0, 0.3
 # Seconds after which a peer's last health message expires.
 _SILENCE = 7.0
 # Size limit of a periodic message, in bytes. A longer one may be fragmented, and overflow keepalived's receive buffer.
@@ -45,6 +49,12 @@ def _send(channels: Iterable[socket.socket], message: bytes) -> None:
             channel.send(message, socket.MSG_DONTWAIT)
 
 
+def set_last_choice(mover: Mover, config: Config, groups: Collection[str]) -> None:
+    """Lower this node's priority for these groups, and restore it for the others. Raises OSError."""
+    for group in config.vrrp:
+        mover.state.overwrite(_WEIGHT + group, _LAST_CHOICE if group in groups else NEUTRAL)
+
+
 class VrrpHealthExchange(HealthExchange):
     """Exchanges the nodes' health in VRRP packets that keepalived ignores."""
 
@@ -54,35 +64,53 @@ class VrrpHealthExchange(HealthExchange):
         self._last_choice: Optional[Set[str]] = None
         self._received: Dict[str, Tuple[float, HealthMessage]] = {}
         self._lasting: Dict[str, object] = {}
-        self._tokens: Set[str] = set()
+        self._tokens: List[str] = []
+        self._health: Optional[HealthMessage] = None
+        self._thread: Optional[threading.Thread] = None
 
     def publish(self, health: HealthMessage, last_choice: Collection[str], seconds: float) -> None:
-        """Set the last-choice weights, and send this node's health. If keepalived runs, reply for `seconds`."""
-        state = self._mover.state
+        """Set the last-choice weights, and send this node's health. A thread answers the peers' requests."""
         if self._last_choice != set(last_choice):
-            for group in self._config.vrrp:
-                state.write(_WEIGHT + group, _LAST_CHOICE if group in last_choice else NEUTRAL)
-            self._last_choice = set(last_choice)
-        is_running, fitness = has_socket(), dict(health.fitness)
-        for group, each in health.fitness.items():
-            if not each.has(UNFIT) and (not is_running or last_state(state, group) == "FAULT"):
-                fitness[group] = each.with_flaw(UNFIT, "keepalived is stopped or in FAULT (see cloudvip doctor there)")
-        health = health._replace(fitness=fitness, answered=health.answered if is_running else None)
+            # A weight is only advice, so the peers must get the message all the same.
+            with contextlib.suppress(OSError):
+                set_last_choice(self._mover, self._config, last_choice)
+                self._last_choice = set(last_choice)
+        is_running, groups = has_socket(), self._config.groups
+        self._health = health._replace(answered=health.answered if is_running else None)
         self._open()
-        reply = _REPLY + health.encode(self._config.groups)
+        health = self._with_engine(self._health, is_running)
+        message = _REPLY + health.encode(groups)
         # A long message may omit the groups' addresses, unless a peer has missed a configuration change and needs them.
         is_needed = any(peer.generation.has_missed(health.generation) for peer in self.cached().values())
-        includes_groups = is_needed or len(reply) <= _ONE_PACKET
-        periodic = reply if includes_groups else _REPLY + health._replace(groups=None).encode(self._config.groups)
-        _send(self._channels, periodic)
+        if not is_needed and len(message) > _ONE_PACKET:
+            message = _REPLY + health._replace(groups=None).encode(groups)
+        _send(list(self._channels), message)
         if not is_running:
-            self.close()
-        for channel, message in self._receive(seconds):
-            if message == _REQUEST:
-                _send([channel], reply)
-            elif message.startswith(_REQUEST):
-                self._tokens.add(message[len(_REQUEST) :].decode("ascii", "replace"))
-            self._store(channel, message, needs_repeat=True)
+            self._close_channels()
+        if self.renew and not self._thread:
+            self._thread = crash.start_thread(self._answer, lambda _: leave(1))
+        super().publish(health, last_choice, seconds)
+
+    def _with_engine(self, health: HealthMessage, is_running: bool = True) -> HealthMessage:
+        fitness = dict(health.fitness)
+        for group, each in health.fitness.items():
+            if not is_running or last_state(self._mover.state, group) == "FAULT":
+                reason = "" if each.has(UNFIT) else "keepalived is stopped or in FAULT (see cloudvip doctor there)"
+                fitness[group] = each.with_flaw(UNFIT, reason).with_flaw(BARRED)
+        return health._replace(fitness=fitness)
+
+    def _answer(self) -> None:
+        """Store the peers' messages and answer their requests until close(), however busy the health service is."""
+        while self.renew is not None:
+            # publish() may close a socket at any time.
+            with contextlib.suppress(OSError, ValueError):
+                for channel, message in self._receive(_REPLY_TIMEOUT):
+                    renew = self.renew
+                    if message == _REQUEST and renew is not None and self._health:
+                        _send([channel], _REPLY + self._with_engine(renew(self._health)).encode(self._config.groups))
+                    elif message.startswith(_REQUEST):
+                        self._tokens.append(message[len(_REQUEST) :].decode("ascii", "replace"))
+                    self._store(channel, message, needs_repeat=True)
 
     def query(self) -> Dict[str, HealthMessage]:
         """Request the health of all peers at once, and wait up to _REPLY_TIMEOUT seconds for the replies."""
@@ -99,24 +127,23 @@ class VrrpHealthExchange(HealthExchange):
                 break
         return self.cached()
 
-    def candidates(self, group: str, is_enough: Callable[[Fitness], bool]) -> Dict[str, Fitness]:
+    def candidates(self, group: str, is_enough: Callable[[Fitness], bool], is_urgent: bool) -> Dict[str, Fitness]:
         self._open()
         _send(self._channels, _REQUEST)
-        found, awaited = {}, set(self._channels)
-        for channel, message in self._receive(_QUICK_TIMEOUT if awaited else 0.0):
-            health = self._store(channel, message)
-            if health:
-                found[self._channels[channel]] = health.fitness_for(group, generation_of(self._config))
+        found, awaited = dict.fromkeys(peers(self._config).values(), SILENT), set(self._channels)
+        for channel, message in self._receive((_URGENT_TIMEOUT if is_urgent else _QUICK_TIMEOUT) if awaited else 0.0):
+            health, name = self._store(channel, message), self._channels[channel]
             if health or not message:
                 awaited.discard(channel)
-            if not awaited or any(map(is_enough, found.values())):
-                break
+                found[name] = health.fitness_for(group, generation_of(self._config)) if health else Fitness((BARRED,))
+                if not awaited or is_enough(found[name]):
+                    break
         return found
 
     def cached(self) -> Dict[str, HealthMessage]:
         """Return the latest health message of each peer, except for messages older than _SILENCE seconds."""
         now = self._mover.clock.monotonic()
-        return {name: health for name, (at, health) in self._received.items() if now - at < _SILENCE}
+        return {name: health for name, (at, health) in list(self._received.items()) if now - at < _SILENCE}
 
     def listen(self, seconds: float) -> Dict[str, HealthMessage]:
         for channel, message in self._receive(seconds):
@@ -128,8 +155,7 @@ class VrrpHealthExchange(HealthExchange):
         _send((channel for channel, name in self._channels.items() if name in nodes), _REQUEST + token.encode("ascii"))
 
     def requests(self) -> Set[str]:
-        tokens, self._tokens = self._tokens, set()
-        return tokens
+        return {self._tokens.pop() for _token in list(self._tokens)}
 
     def routers(self) -> Dict[str, int]:
         return router_ids()
@@ -140,14 +166,19 @@ class VrrpHealthExchange(HealthExchange):
         Like adverts, the messages are not authenticated, and a single stray or forged one must have no lasting effect.
         """
         health = decode(message[len(_REPLY) :], self._config.groups) if message.startswith(_REPLY) else None
-        if health:
-            name, lasting = self._channels[channel], (health.generation, health.pins, [m.key for m in health.moves])
+        name = self._channels.get(channel)
+        if health and name:
+            lasting = health.generation, health.pins, [move.key for move in health.moves]
             if not needs_repeat or self._lasting.get(name) == lasting:
                 self._received[name] = self._mover.clock.monotonic(), health
             self._lasting[name] = lasting
         return health
 
     def close(self) -> None:
+        self.renew = None
+        self._close_channels()
+
+    def _close_channels(self) -> None:
         """Close the VRRP sockets. While they are open, the peers would conclude that keepalived still runs here."""
         while self._channels:
             self._channels.popitem()[0].close()
@@ -161,18 +192,12 @@ class VrrpHealthExchange(HealthExchange):
 
     def _receive(self, seconds: float) -> Iterator[Tuple[socket.socket, bytes]]:
         deadline = Deadline(self._mover.clock, seconds)
-        events = self.interrupt.channels if self.interrupt else []
         while deadline.remaining() > 0:
-            ready = select.select([*self._channels, *events], [], [], max(0.0, deadline.remaining()))[0]
-            # Requests stay queued after an event, so that the reply has the new state of the links.
-            if self.interrupt and set(ready).intersection(events) and self.interrupt.wait_for_interfaces(0):
-                return
-            for channel in (each for each in ready if each not in events):
+            for channel in select.select(list(self._channels), [], [], max(0.0, deadline.remaining()))[0]:
                 try:
                     packet = channel.recv(65535, socket.MSG_DONTWAIT)
                 except OSError as error:
-                    # A peer without keepalived replies with ICMP "protocol unreachable". Yield that as an empty
-                    # message.
+                    # A peer without keepalived replies with ICMP "protocol unreachable". That is an empty message.
                     if error.errno == errno.ENOPROTOOPT:
                         yield channel, b""
                 else:

@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Put a VRRP instance into FAULT. Each request has an owner and a lifetime, so a killed move leaves nothing behind."""
 
+import contextlib
+from typing import Optional
+
 from cloudvip.core.mover import Mover
 
 # Prefix of the track file whose number keepalived adds to an instance's priority. The weight FAULT forces that state.
@@ -15,14 +18,15 @@ def set_fault(mover: Mover, group: str, owner: str = "", seconds: float = 0.0) -
     with state.lock(name, wait=True):
         requests = {**(state.read(name) or {}), owner: now + seconds}
         valid = {each: until for each, until in requests.items() if until > now}
-        state.write(name, valid)
-        state.write(_WEIGHT + group, FAULT if valid else NEUTRAL)
+        state.overwrite(_WEIGHT + group, FAULT if valid else NEUTRAL)
+        with contextlib.suppress(OSError):
+            state.update(name, valid)
 
 
-def has_stepped_down(mover: Mover, group: str) -> bool:
-    """Return whether cloudvip itself has put the group's VRRP instance into FAULT."""
+def has_stepped_down(mover: Mover, group: str) -> Optional[bool]:
+    """Return whether cloudvip itself has put the group's VRRP instance into FAULT; None without a track file."""
     try:
-        with open(mover.state.path(_WEIGHT + group), encoding="ascii") as stream:
-            return stream.read().startswith("-")
-    except OSError:
-        return False
+        with open(mover.state.path(_WEIGHT + group), "rb") as stream:
+            return int(stream.read()) < 0
+    except (OSError, ValueError):
+        return None

@@ -20,10 +20,18 @@ def record_state(state: State, group: str, vrrp_state: str) -> None:
         state.write(_VRRP_STATE + group, {"word": vrrp_state})
 
 
+def _recorded(state: State) -> List[str]:
+    return [name[len(_VRRP_STATE) :] for name in state.names() if name.startswith(_VRRP_STATE)]
+
+
 def instances(state: State) -> List[str]:
     """Return the groups for which has_instance() is true."""
-    groups = (name[len(_VRRP_STATE) :] for name in state.names() if name.startswith(_VRRP_STATE))
-    return [group for group in groups if has_instance(state, group)]
+    return [group for group in _recorded(state) if has_instance(state, group)]
+
+
+def corrupt_states(state: State) -> List[str]:
+    """Return the groups whose recorded state cannot be read."""
+    return [group for group in _recorded(state) if not last_state(state, group)]
 
 
 def has_instance(state: State, group: str) -> bool:

@@ -8,13 +8,18 @@ import threading
 from typing import Dict, Optional, Sequence
 
 from cloudvip.base import crash
+from cloudvip.base.clock import Deadline
 from cloudvip.base.config import ConfigError
 from cloudvip.base.model import Group
 from cloudvip.base.netdev import Interface, link_faults
+from cloudvip.base.process import ProcessError
+from cloudvip.base.state import FAILURE_REASON
+from cloudvip.base.systemd import systemctl
 from cloudvip.core.failures import CHECK
 from cloudvip.core.mover import Mover
 from cloudvip.core.withheld import HEARD_PEER, OUTDATED_PEERS
 from cloudvip.engines.keepalived import adverts, ping
+from cloudvip.engines.keepalived.config import election_seconds
 from cloudvip.engines.keepalived.exchange import VrrpHealthExchange
 from cloudvip.engines.keepalived.fault import WORKER, set_fault
 from cloudvip.engines.keepalived.states import has_instance
@@ -45,6 +50,8 @@ class VrrpWorker(GroupWorker):
     """A group worker that steps down by putting the group's VRRP instance into FAULT."""
 
     _link_check: Optional[threading.Thread] = None
+    # The time until which this node keeps a group for which it has stepped down.
+    _offer: Optional[Deadline] = None
 
     def check_links(self, interfaces: Sequence[Interface]) -> None:
         """Run the monitor at once if a VIP has lost its link. It gets a thread, because an audit may be under way."""
@@ -57,7 +64,14 @@ class VrrpWorker(GroupWorker):
         """Count an unplanned FAULT of a master as a failed health check: keepalived does not report the cause."""
         if self.schedule.master and not planned and os.path.exists(self._mover.checks_file):
             self._mover.failures(self._name).count(CHECK)
-        super().demote(delay, planned)
+        super().demote(max(delay, self._offer.remaining()) if self._offer and planned else delay, planned)
+
+    def promote(self, resumed: bool = False, alone: bool = False) -> None:
+        """Go on with the claim if no peer has taken the group that this node has offered."""
+        is_back, self._offer = bool(self._offer), None
+        with contextlib.suppress(OSError):
+            self._mover.state.remove(FAILURE_REASON + self._name)
+        super().promote(resumed or is_back, alone)
 
     def _engine_knows(self, _old: Group, new: Group) -> bool:
         return has_instance(self._mover.state, new.name)
@@ -86,7 +100,7 @@ class VrrpWorker(GroupWorker):
         # An out-of-date holder may have an old virtual router ID. It releases the group once this node has claimed it.
         if not others or others in (mover.state.read(OUTDATED_PEERS) or ()):
             return False
-        set_fault(mover, name, WORKER, math.inf)
+        self._set_fault(math.inf)
         # A holder that is just releasing stops answering within a few probes, and this node then takes over.
         if all(mover.taken_by(name) for _probe in range(_RELEASE_PROBES)):
             mover.log.warning(_DEFERS.format(name, others))
@@ -94,7 +108,7 @@ class VrrpWorker(GroupWorker):
             while silent < _SILENT_PROBES and not self._receives_adverts():
                 mover.clock.sleep(_PROBE_EVERY - _LISTEN)
                 silent = 0 if mover.taken_by(name) else silent + 1
-        set_fault(mover, name, WORKER)
+        self._set_fault(0.0)
         return True
 
     def _defer_in_cloud(self) -> bool:
@@ -112,34 +126,58 @@ class VrrpWorker(GroupWorker):
         owners = {(config.nodes.get(p.owner or ""), p.free) for p in places.values() if p.owner or p.free}
         if len(owners) > 1 or not ping.answers_elsewhere(places):
             return False
-        set_fault(mover, name, WORKER, math.inf)
+        self._set_fault(math.inf)
         mover.log.warning(_DEFERS.format(name, "another machine"))
         silent = 0
         while silent < _SILENT_PINGS and not mover.state.read(HEARD_PEER):
             mover.clock.sleep(1.0)
             silent = 0 if ping.answers_elsewhere(places) else silent + 1
-        set_fault(mover, name, WORKER)
+        self._set_fault(0.0)
         return True
 
-    def _receives_adverts(self) -> bool:
+    def _receives_adverts(self, seconds: float = _LISTEN) -> bool:
         """Return whether a peer's adverts for the group now reach this node, as after a firewall has been opened."""
         try:
             config = self._mover.config()
             routers = [config.vrrp[self._name]]
-            return adverts.listen(routers, _LISTEN).accepted.get(routers[0]) in peers(config)
+            return adverts.listen(routers, seconds).accepted.get(routers[0]) in peers(config)
         except (ConfigError, KeyError, OSError):
             return False
 
     def _step_down(self) -> None:
-        """Put the instance into FAULT to fail over: the problem may be local to this node, and VRRP cannot see it."""
-        set_fault(self._mover, self._name, WORKER, math.inf)
-        self._mover.clock.sleep(_FAULT_SECONDS)
-        set_fault(self._mover, self._name, WORKER)
+        """Put the instance into FAULT to fail over: the problem may be local to this node, and VRRP cannot see it.
+
+        A holder whose VIPs may linger keeps the group until it hears another master, because there may be none.
+        """
+        mover, name = self._mover, self._name
+        pause, election = Deadline(mover.clock, _FAULT_SECONDS), _FAULT_SECONDS + _ALONE_SECONDS
+        with contextlib.suppress(OSError):
+            election = _FAULT_SECONDS + election_seconds()
+        is_offer = self._held() and (mover.state.read(FAILURE_REASON + name) or {}).get("lingers")
+        self._offer = Deadline(mover.clock, election) if is_offer else None
+        try:
+            set_fault(mover, name, WORKER, math.inf)
+        except OSError as error:
+            mover.log.warning(f"vrrp {name}: restarting keepalived, because its track file cannot be written: {error}")
+            with contextlib.suppress(OSError):
+                handover(mover, election)
+            with contextlib.suppress(ProcessError):
+                systemctl(["restart", "--no-block", "keepalived.service"], _FAULT_SECONDS)
+        if is_offer and self._receives_adverts(_FAULT_SECONDS):
+            self._offer = None
+            self.demote(planned=True)
+        mover.clock.sleep(max(0.0, pause.remaining()))
+        self._set_fault(0.0)
+
+    def _set_fault(self, seconds: float) -> None:
+        with contextlib.suppress(OSError):
+            set_fault(self._mover, self._name, WORKER, seconds)
 
     def _step_down_for_service(self) -> None:
         if self._mover.exclusive():
             # The VIPs themselves work, so keep them until another node has taken them over.
-            handover(self._mover, _ALONE_SECONDS)
+            with contextlib.suppress(OSError):
+                handover(self._mover, _ALONE_SECONDS)
         self._step_down()
 
 

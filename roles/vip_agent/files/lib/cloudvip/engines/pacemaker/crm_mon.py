@@ -26,9 +26,9 @@ _BUSY_ROLES = ("Starting", "Stopping", "Migrating", "Promoting", "Demoting")
 _ROLE_DURING = {"start": "Starting", "stop": "Stopping", "promote": "Promoting", "demote": "Demoting"}
 
 
-def query() -> ElementTree.Element:
+def query(seconds: float = _SECONDS) -> ElementTree.Element:
     """Run crm_mon, and return the cluster's status as parsed XML. Raises ProcessError."""
-    status = parse(process.run(["crm_mon", "--one-shot", "--include=all", "--output-as=xml"], timeout=_SECONDS))
+    status = parse(process.run(["crm_mon", "--one-shot", "--include=all", "--output-as=xml"], timeout=seconds))
     _show_slow_operations(status)
     return status
 

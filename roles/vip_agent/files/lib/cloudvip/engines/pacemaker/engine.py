@@ -146,5 +146,6 @@ class PacemakerEngine(Engine):
     def exchange(self, mover: Mover, config: Config) -> HealthExchange:
         return AttributeHealthExchange(mover, config)
 
-    def withdraw_health(self, config: Config) -> None:
-        withdraw(config.node)
+    def withdraw_health(self, mover: Mover, config: Config) -> None:
+        del mover
+        withdraw(config.node, config.groups)

@@ -5,10 +5,11 @@ import contextlib
 import math
 import os
 import re
-from typing import Callable, Collection, Dict, List, Optional, Set, Tuple
+from typing import Callable, Collection, Dict, Iterable, List, Optional, Set, Tuple
 
 from cloudvip.base import process
 from cloudvip.base.config import Config
+from cloudvip.base.failover import SILENT
 from cloudvip.base.fitness import Fitness
 from cloudvip.base.generation import generation_of
 from cloudvip.core.mover import Mover
@@ -25,7 +26,12 @@ _REQUEST = "cloudvip-examine"
 _UNHEALTHY = "cloudvip-unhealthy-"
 # Seconds: the interval at which the health attribute is renewed, and the age at which a peer's attribute is stale.
 # Pacemaker drops the attributes of a node that leaves, but keeps them if only the health service has stopped.
-_RENEW_INTERVAL, _MAX_AGE = 20.0, 60.0
+_RENEW_INTERVAL, _MAX_AGE = 20.0, 45.0
+# The state file with each peer's latest timestamp, and the monotonic time at which this node first saw it. Only a
+# change of the timestamp counts, because the clocks may differ.
+_STAMPS = "health-stamps"
+# Seconds for one of Pacemaker's commands, and the same while a VIP waits for it.
+_TIMEOUT, _QUICK_TIMEOUT = 5.0, 1.0
 # Stands for the timestamp in a calm cluster, because every node logs each new value of an attribute. Such a value does
 # not expire. Instead, systemd restarts a health service that hangs, and calls withdraw() whenever the service ends.
 _NO_EXPIRY = 0
@@ -40,21 +46,25 @@ _WARNING_INTERVAL = 60.0
 _HEALTH_VALUE = re.compile(r'host="([^"]+)" value="(\d+)-((?:[0-9a-f]{2})+)"')
 
 
-def _attribute(name: str, *arguments: str) -> str:
-    return process.run(["attrd_updater", "--name", name, *arguments], timeout=5.0).decode("utf-8", "replace")
+def _attribute(name: str, *arguments: str, seconds: float = _TIMEOUT) -> str:
+    return process.run(["attrd_updater", "--name", name, *arguments], timeout=seconds).decode("utf-8", "replace")
 
 
-def _values(name: str) -> str:
+def _values(name: str, seconds: float = _TIMEOUT) -> str:
     # The command fails if no node has the attribute, or if Pacemaker is stopped.
     with contextlib.suppress(process.ProcessError):
-        return _attribute(name, "--query", "--all")
+        return _attribute(name, "--query", "--all", seconds=seconds)
     return ""
 
 
-def withdraw(node: str) -> None:
-    """Delete this node's health attribute if it would not expire. Raises ProcessError."""
-    if any((name, int(stamp)) == (node, _NO_EXPIRY) for name, stamp, _rest in _HEALTH_VALUE.findall(_values(_HEALTH))):
+def withdraw(node: str, groups: Iterable[str]) -> None:
+    """Delete the attributes of this node that would not expire. Raises ProcessError."""
+    stamps = [int(stamp) for name, stamp, _rest in _HEALTH_VALUE.findall(_values(_HEALTH)) if name == node]
+    if _NO_EXPIRY in stamps:
         _attribute(_HEALTH, "--private", "--delete")
+    elif stamps:
+        for group in groups:
+            _attribute(_UNHEALTHY + group, "--delete")
 
 
 class AttributeHealthExchange(HealthExchange):
@@ -68,8 +78,6 @@ class AttributeHealthExchange(HealthExchange):
         self._tokens: Set[str] = set()
         self._expires = True
         self._cleanup: Optional[Callable[[str], None]] = None
-        # By node: the timestamp of its latest health message, and when that expires on this node's monotonic clock.
-        self._stamps: Dict[str, Tuple[int, float]] = {}
 
     def publish(self, health: HealthMessage, last_choice: Collection[str], seconds: float) -> None:
         """Update this node's attributes if they have changed or are due for renewal, and then sleep for `seconds`."""
@@ -121,26 +129,36 @@ class AttributeHealthExchange(HealthExchange):
                     self._warned_at = now
                     self._mover.log.warning(f"health: cannot clear a failure that bars this node: {error}")
 
-    def query(self) -> Dict[str, HealthMessage]:
-        """Return the peers' health from their node attributes, without stale entries."""
-        found = {}
-        for node, at, message in _HEALTH_VALUE.findall(_values(_HEALTH)):
-            health = decode(bytes.fromhex(message), self._config.groups)
-            if health and node != self._config.node and self._is_fresh(node, int(at)):
+    def query(self, seconds: float = _TIMEOUT) -> Dict[str, HealthMessage]:
+        """Return the peers' health from their node attributes, without those that a peer has stopped renewing."""
+        state, now, found = self._mover.state, self._mover.clock.monotonic(), {}
+        stamps = state.read(_STAMPS) or {}
+        for node, stamp, message in _HEALTH_VALUE.findall(_values(_HEALTH, seconds)):
+            health = decode(bytes.fromhex(message), self._config.groups) if node != self._config.node else None
+            if health and stamps.get(node, [""])[0] != stamp:
+                stamps[node] = [stamp, now]
+            if health and (int(stamp) == _NO_EXPIRY or now < stamps[node][1] + _MAX_AGE):
                 found[node] = health
+        with contextlib.suppress(OSError):
+            state.update(_STAMPS, stamps)
         return found
 
-    def candidates(self, group: str, is_enough: Callable[[Fitness], bool]) -> Dict[str, Fitness]:
-        """Return the fitness of the other members. One without a health service is taken to be fit."""
-        del is_enough
+    def candidates(self, group: str, is_enough: Callable[[Fitness], bool], is_urgent: bool) -> Dict[str, Fitness]:
+        """Ask Pacemaker too, because a failed monitor stops the group even if no other node can start it."""
+        from cloudvip.engines.pacemaker import crm_mon
+
         self._mover.clock.sleep(_PUBLISHING)
-        received, known = self.query(), generation_of(self._config)
-        found = {node: health.fitness_for(group, known) for node, health in received.items()}
-        if len(found) < len(peers(self._config)):
-            listed = process.run(["crm_node", "--list"], timeout=5.0).decode("utf-8", "replace")
-            members = set(re.findall(r"(?m)(\S+) member$", listed)) - {self._config.node}
-            found = {node: found.get(node, Fitness()) for node in members}
-        return found
+        received, known = self.query(_QUICK_TIMEOUT), generation_of(self._config)
+        found = {
+            n: received[n].fitness_for(group, known) if n in received else SILENT for n in peers(self._config).values()
+        }
+        if is_urgent and any(is_enough(found[node]) for node in received if node in found):
+            return found
+        status = crm_mon.query(_QUICK_TIMEOUT) if is_urgent else crm_mon.query()
+        # A failure bars a node only for seconds.
+        obstacles = ((node, each) for node in found for each in crm_mon.find_obstacles(status, node) if each.kind)
+        barred = {node for node, each in obstacles if not each.groups or group in each.groups}
+        return {node: fitness for node, fitness in found.items() if node not in barred}
 
     def starts(self, node: str, group: str) -> bool:
         """Return whether a node has yet to prove the start of a group's units; False if it sends no health."""
@@ -168,12 +186,3 @@ class AttributeHealthExchange(HealthExchange):
         if self._tokens != before:
             self._active_at = self._mover.clock.monotonic()
         return self._tokens - before
-
-    def _is_fresh(self, node: str, stamp: int) -> bool:
-        """Return whether a peer still renews its health attribute. Clocks may differ, so compare them only at first."""
-        clock = self._mover.clock
-        if node not in self._stamps:
-            self._stamps[node] = stamp, clock.monotonic() + _MAX_AGE - abs(clock.now() - stamp)
-        elif self._stamps[node][0] != stamp:
-            self._stamps[node] = stamp, clock.monotonic() + _MAX_AGE
-        return stamp == _NO_EXPIRY or clock.monotonic() < self._stamps[node][1]

@@ -5,12 +5,13 @@ import contextlib
 import os
 import re
 from functools import partial
-from typing import Callable, Dict, Iterable, Mapping, Optional, Sequence, Set, TextIO
+from typing import Any, Callable, Dict, Iterable, Mapping, Optional, Sequence, TextIO
 
 from cloudvip import VERSION
 from cloudvip.base import crash, process
 from cloudvip.base.clock import StallGuard
 from cloudvip.base.config import ConfigError, EngineKnows, is_group_name
+from cloudvip.base.fitness import Fitness
 from cloudvip.base.model import Operation, Outcome, Result
 from cloudvip.base.state import AUDITED, FAILURES, MONITORED, State
 from cloudvip.core.events import record_failure
@@ -92,7 +93,7 @@ def _run(
     if action in ("start", "stop"):
         # A slow `ip` would fail these actions, so it gets all of their time. For a monitor, it only means unknown.
         mover.netdev.timeout = _seconds(environment, 20)
-    mover.better_peers = partial(_better_peers, mover)
+    mover.ask_peers = partial(_ask_peers, mover)
     result = handlers[action](mover, group, environment)
     if result.outcome is not Outcome.SUCCESS and result.reason:
         _explain(errors, result.reason)
@@ -157,14 +158,14 @@ def _start(mover: Mover, group: str, environment: Mapping[str, str]) -> Result:
     return mover.claim(group, seconds, _unreachable_nodes, engine_knows=engine_knows, patience=patience)
 
 
-def _better_peers(mover: Mover, group: str, unserved: Set[str]) -> str:
+def _ask_peers(mover: Mover, *question: Any) -> Optional[Dict[str, Fitness]]:
     # The constraints of a cluster's owner expect that a started resource serves all of its VIPs.
     if mover.is_guest():
-        return "another node"
-    from cloudvip.engines.exchange import better_peers
+        return {"another node": Fitness()}
+    from cloudvip.engines.exchange import ask_peers
     from cloudvip.engines.pacemaker.exchange import AttributeHealthExchange
 
-    return better_peers(mover, AttributeHealthExchange, group, unserved)
+    return ask_peers(mover, AttributeHealthExchange, *question)
 
 
 def knows_by_revision(revision: Optional[str]) -> EngineKnows:
@@ -203,7 +204,8 @@ def _is_audit_overdue(mover: Mover, group: str) -> bool:
     """Return whether nothing audits a group. pcs drops the monitor of depth 10 if the user writes any monitor."""
     claim, last = mover.state.held(group), mover.state.read(AUDITED + group) or {}
     age = mover.clock.now() - last.get("at", max(claim.since.values(), default=0.0)) if claim else 0.0
-    return age > _AUDIT_OVERDUE and age > mover.pace("audit_interval", 0.0) + _AUDIT_OVERDUE
+    # A negative age follows a step of the clock.
+    return not 0 <= age <= _AUDIT_OVERDUE and not 0 <= age <= mover.pace("audit_interval", 0.0) + _AUDIT_OVERDUE
 
 
 def _run_health_checks(mover: Mover, group: str, seconds: float) -> Result:

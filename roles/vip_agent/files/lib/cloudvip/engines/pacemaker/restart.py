@@ -20,11 +20,10 @@ _PROBE = ("monitor", "0")
 
 
 def prepare_start(mover: Mover, group: str, resource: str) -> None:
-    """Forget the last turn, except for the VIPs that the cloud must still deliver to this node."""
+    """Forget the delivered VIPs, unless the cloud must still deliver them to this node."""
     turn = mover.turn(group)
-    turn.store_failed({})
-    released_at = mover.clock.now() if mover.state.held(group) else turn.released_at()
-    is_recent = 0 <= mover.clock.now() - released_at < _RESTART_SECONDS
+    released_at = mover.clock.monotonic() if mover.state.held(group) else turn.released_at()
+    is_recent = 0 <= mover.clock.monotonic() - released_at < _RESTART_SECONDS
     if turn.delivered() and (not is_recent or _has_run_elsewhere(resource)):
         turn.forget_delivery(turn.delivered())
 

@@ -40,5 +40,6 @@ def _hold_down(node: ExaminedNode, group: str) -> float:
     """Return the seconds that are left of a group's hold-down; 0 unless the engine is still cut off from its peer."""
     yielded, engine = node.mover.state.read(YIELDED + group), node.engine_status
     if yielded and (group in engine.master_of or (yielded.get("split") and engine.unreachable)):
-        return max(0.0, float(yielded.get("at", 0.0)) + SPLIT_HOLD_DOWN - node.mover.clock.now())
+        left = SPLIT_HOLD_DOWN - (node.mover.clock.monotonic() - float(yielded.get("at", 0.0)))
+        return left if 0 < left <= SPLIT_HOLD_DOWN else 0.0
     return 0.0
