@@ -237,7 +237,7 @@ class _RepairingAudit:
 
     def _unreachable(self) -> Dict[str, int]:
         """Return the unreachable nodes, which may hold the group too. Empty if this node has recently fenced a node."""
-        fenced = (self._mover.state.read(HAS_FENCED) or {}).get("at", 0.0)
+        fenced = (self._mover.state.read(HAS_FENCED) or {}).get("at", -SPLIT_HOLD_DOWN)
         return {} if 0 <= self._now - fenced < SPLIT_HOLD_DOWN else self._split()
 
     def _not_to_reclaim(self, locations: ClaimLocations) -> Set[str]:
