@@ -204,3 +204,17 @@ def read(path: str) -> Any:
         raise ConfigError(f"{path}: {error.strerror}; the playbook writes it") from error
     except (ValueError, RecursionError) as error:
         raise ConfigError(f"{path}: not JSON: {error}") from error
+
+
+def read_text(path: str) -> str:
+    """Return the content of another program's configuration file, which may have any encoding. Raises OSError."""
+    with open(path, encoding="utf-8", errors="replace") as stream:
+        return stream.read()
+
+
+def read_optional_text(path: str) -> str:
+    """Like read_text(), but a file that cannot be read counts as empty."""
+    try:
+        return read_text(path)
+    except OSError:
+        return ""

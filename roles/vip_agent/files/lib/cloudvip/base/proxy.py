@@ -11,6 +11,7 @@ from typing import Dict, Mapping
 from urllib.parse import unquote, urlsplit
 
 from cloudvip.base import crash
+from cloudvip.base.config import read_optional_text
 from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.transport import Endpoint, Response, raise_for_status, time_left
 
@@ -23,9 +24,7 @@ _LONGEST_HEAD = 16384
 
 def variables() -> Dict[str, str]:
     """Return the proxy variables, with lower-case names. The process's environment overrides /etc/environment."""
-    lines = []
-    with contextlib.suppress(OSError), open(ENVIRONMENT, encoding="utf-8", errors="replace") as stream:
-        lines = stream.read().splitlines()
+    lines = read_optional_text(ENVIRONMENT).splitlines()
     found: Dict[str, str] = {}
     for source in (lines, [f"{name}={value}" for name, value in os.environ.items()]):
         # As in curl, the lower-case name overrides the upper-case one.

@@ -3,7 +3,7 @@
 
 from typing import Dict
 
-from cloudvip.base.config import Config
+from cloudvip.base.config import Config, read_optional_text
 
 _UFW = "/etc/ufw/ufw.conf"
 
@@ -16,16 +16,8 @@ def peers(config: Config) -> Dict[str, str]:
 
 def firewall_remedy(config: Config, traffic: str) -> str:
     """Return advice on opening the firewall for the peers. traffic: a description of the engine's protocol."""
-    if has_ufw():
+    # ufw may have been enabled or reset after the playbook ran.
+    if "ENABLED=yes" in read_optional_text(_UFW).split():
         commands = "; ".join(f"ufw allow from {address}" for address in peers(config))
         return f"ufw is active on this node and has to let {traffic} in: {commands or 'ufw status'}"
     return f"let {traffic} pass between the nodes: in the firewall of each, and in the network's security rules"
-
-
-def has_ufw() -> bool:
-    """Return whether ufw is enabled on this node. It may have been enabled or reset after the playbook ran."""
-    try:
-        with open(_UFW, encoding="utf-8", errors="replace") as stream:
-            return "ENABLED=yes" in stream.read().split()
-    except OSError:
-        return False

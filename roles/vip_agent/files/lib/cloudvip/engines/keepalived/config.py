@@ -5,6 +5,7 @@ import contextlib
 import re
 from typing import Dict
 
+from cloudvip.base.config import read_optional_text, read_text
 from cloudvip.base.netdev import find
 from cloudvip.core.mover import Mover
 
@@ -26,8 +27,7 @@ def name_interfaces(mover: Mover, keepalived: str = KEEPALIVED, target: str = IN
 
     Return whether the file has changed. Raises OSError, NetdevError and ConfigError.
     """
-    with open(keepalived, encoding="utf-8", errors="replace") as stream:
-        definitions = _DEFINITION.findall(stream.read())
+    definitions = _DEFINITION.findall(read_text(keepalived))
     interfaces = mover.netdev.read()
     vips = [vip for group in mover.config().groups.values() for vip in group.vips]
     lines = []
@@ -52,15 +52,12 @@ def name_interfaces(mover: Mover, keepalived: str = KEEPALIVED, target: str = IN
 
 def router_ids(path: str = "") -> Dict[str, int]:
     """Return the virtual router ID of each instance. During a run, config.json may already have newer ones."""
-    with contextlib.suppress(OSError), open(path or KEEPALIVED, encoding="utf-8", errors="replace") as stream:
-        return {name: int(number) for name, number in _ROUTER_ID.findall(stream.read())}
-    return {}
+    return {name: int(number) for name, number in _ROUTER_ID.findall(read_optional_text(path or KEEPALIVED))}
 
 
 def election_seconds(path: str = KEEPALIVED) -> float:
     """Return the seconds that a starting keepalived needs to become master if it receives no advert. Raises OSError."""
-    with open(path, encoding="utf-8", errors="replace") as stream:
-        text = stream.read()
+    text = read_text(path)
     # `down_timer_adverts` defaults to 3.
     silence = max((float(each) * int(count or 3) for each, count in _INTERVAL.findall(text)), default=0.0)
     return sum(map(float, _DELAY.findall(text))) + silence + _LATE
@@ -68,14 +65,11 @@ def election_seconds(path: str = KEEPALIVED) -> float:
 
 def tolerated_silence(path: str) -> float:
     """Return the seconds for which a master can freeze without being replaced. Raises OSError."""
-    with open(path, encoding="utf-8", errors="replace") as stream:
-        timers = _INTERVAL.findall(stream.read())
+    timers = _INTERVAL.findall(read_text(path))
     # The last advert may be one interval old when the freeze begins.
     return min((float(each) * (int(count or 3) - 1) for each, count in timers), default=0.0)
 
 
 def advert_seconds() -> float:
     """Return the seconds within which a master sends an advert. Those of keepalived 2.1 may be seconds apart."""
-    with contextlib.suppress(OSError), open(KEEPALIVED, encoding="utf-8", errors="replace") as stream:
-        return 1.1 * max([1.0, *(float(each) for each, _count in _INTERVAL.findall(stream.read()))])
-    return 1.1
+    return 1.1 * max([1.0, *(float(each) for each, _count in _INTERVAL.findall(read_optional_text(KEEPALIVED)))])

@@ -5,7 +5,7 @@ import os
 import re
 from typing import Callable, List
 
-from cloudvip.base.config import Config
+from cloudvip.base.config import Config, read_text
 from cloudvip.base.findings import PLAYBOOK
 from cloudvip.core.mover import Mover
 from cloudvip.engines.engine import (
@@ -74,8 +74,7 @@ class KeepalivedEngine(Engine):
         stand_aside(mover, config, group, ready)
 
     def preempts(self) -> bool:
-        with open(KEEPALIVED, encoding="utf-8", errors="replace") as stream:
-            return "preempt_delay " in stream.read()
+        return "preempt_delay " in read_text(KEEPALIVED)
 
     def withdrawal(self, mover: Mover, config: Config) -> Withdrawal:
         return VrrpWithdrawal(mover, config)
@@ -89,8 +88,7 @@ class KeepalivedEngine(Engine):
 
 def _instances(mover: Mover, config: Config) -> EngineStatus:
     """Return the engine's status from the VRRP instances of a running keepalived. Raises OSError."""
-    with open(KEEPALIVED, encoding="utf-8", errors="replace") as stream:
-        text = stream.read()
+    text = read_text(KEEPALIVED)
     instances = re.findall(r"^vrrp_instance (\S+)", text, re.MULTILINE)
     interval = max(map(float, re.findall(r"^\s*advert_int (\d*\.?\d+)", text, re.MULTILINE)), default=1.0)
 

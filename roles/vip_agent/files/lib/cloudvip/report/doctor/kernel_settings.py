@@ -7,6 +7,7 @@ import os
 import re
 from typing import Iterator, List, NamedTuple, Optional
 
+from cloudvip.base.config import read_optional_text
 from cloudvip.base.findings import Finding, defect, warning
 from cloudvip.base.netdev import swap_dots_and_slashes
 
@@ -41,9 +42,9 @@ class _Line(NamedTuple):
 
 def differences(path: str, text: str) -> Iterator[Finding]:
     """Report the settings of the file `path` that are not in force, or that another file would override."""
-    later = [line for each in _files_after(os.path.basename(path)) for line in _lines(each, _content(each))]
+    later = [line for each in _files_after(os.path.basename(path)) for line in _lines(each, read_optional_text(each))]
     for own in _lines(path, text):
-        value = _content(_KERNEL + swap_dots_and_slashes(own.key)).strip()
+        value = read_optional_text(_KERNEL + swap_dots_and_slashes(own.key)).strip()
         last = next((line for line in reversed(later) if line.sets(own.key)), own)
         # Ignore the settings of a missing interface, which links.py reports.
         finding = _finding(own, value, last) if value else None
@@ -75,14 +76,6 @@ def _files_after(name: str) -> List[str]:
     """Return the sysctl files that are applied after the one with this name, in their order."""
     paths = {os.path.basename(path): path for each in reversed(_DIRECTORIES) for path in glob.glob(each + "/*.conf")}
     return [*(paths[other] for other in sorted(paths) if other > name), _LAST]
-
-
-def _content(path: str) -> str:
-    try:
-        with open(path, encoding="utf-8", errors="replace") as stream:
-            return stream.read()
-    except OSError:
-        return ""
 
 
 def _lines(path: str, text: str) -> Iterator[_Line]:
