@@ -37,6 +37,7 @@ _COMM = 15
 # Maximum number of characters of a script's output in a failure reason.
 _MAX_OUTPUT = 300
 _URL = re.compile(r"http://((\[[^\]]+\]|[^/?#:@\[\]]+)(?::([0-9]*))?)([/?][^#]*)?(?:#.*)?\Z", re.IGNORECASE)
+_URL_EXAMPLE = "a URL such as http://127.0.0.1:8080/health"
 _STATUS = re.compile(rb"HTTP/1\.[0-9] ([0-9]{3})\b")
 
 
@@ -93,18 +94,13 @@ def target(check: Check) -> Optional[Tuple[str, int]]:
     return (definition["host"], definition["port"]) if definition["type"] == "tcp" else None
 
 
-def _is_url(value: str) -> bool:
-    try:
-        _split(value)
-    except ValueError:
-        return False
-    return True
-
-
 def _http(reader: Reader) -> _Run:
-    url = reader.text("url", _is_url, "a URL such as http://127.0.0.1:8080/health")
+    url = reader.text("url", bool, _URL_EXAMPLE)
+    try:
+        authority, host, port, path = _split(url)
+    except ValueError:
+        raise reader.error("url", _URL_EXAMPLE) from None
     expected = reader.number("status", 100, 599)
-    authority, host, port, path = _split(url)
     # Omit the query string, which may contain a secret: failure reasons go to the journal and the hooks.
     shown = url.partition("?")[0]
     request = f"GET {path} HTTP/1.1\r\nHost: {authority}\r\nUser-Agent: cloudvip\r\nConnection: close\r\n\r\n"
@@ -294,9 +290,8 @@ def _run_checks_in_program(checks: Sequence[Check], seconds: float, user: str) -
             return run_checks(checks, seconds)
         try:
             reasons: Dict[str, str] = json.loads(output.decode("utf-8"))["failing"]
+            return reasons
         except ValueError:
             last_line = errors.decode("utf-8", "replace").strip().rpartition("\n")[2]
             why = f"{PROGRAM}: {last_line or f'status {program.returncode}'}"
-        else:
-            return reasons
     return {check.name: f"{LOCKED_OUT} for the user {user}: {why}" for check in checks}

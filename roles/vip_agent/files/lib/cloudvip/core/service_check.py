@@ -114,7 +114,6 @@ def check_start_period(unit: str) -> int:
 
 def last_failure(state: State, unit: str) -> str:
     """Return why a running service's health check failed in its last run; empty if it passed or does not exist."""
-    seen = (
-        state.read(f"{HEALTH}{unit}.service") if os.path.exists(ACTIVE_CHECK_FILE.format(unit + ".service")) else None
-    )
+    name = unit + ".service"
+    seen = state.read(HEALTH + name) if os.path.exists(ACTIVE_CHECK_FILE.format(name)) else None
     return str((seen or {}).get("reason", ""))

@@ -29,14 +29,11 @@ class Service(NamedTuple):
 
 def configured_services(file: Reader, group: str) -> List[Service]:
     """Return a group's configured services in start order. Raises ConfigError."""
-    if "services" not in file.names():
-        return []
-    found = file.object("services")
-    if group not in found.names():
+    if "services" not in file.names() or group not in file.object("services").names():
         return []
     return [
         Service(service.text("unit", bool, "the name of a unit"), service.values().get("essential") is not False)
-        for service in found.objects(group)
+        for service in file.object("services").objects(group)
     ]
 
 
