@@ -80,7 +80,7 @@ def passes_soon(host: Host) -> bool:
 
 def lost(host: Host) -> dict[Packet, forwarding.BaseChain]:
     with ns.enter(f"{host.name}-node"):
-        return packet_filter.dropped_packets([Packet(*BOTH)])
+        return packet_filter.Ruleset().dropped_packets([Packet(*BOTH)])
 
 
 def mended(host: Host) -> bool:
@@ -170,4 +170,4 @@ def test_the_agent_predicts_from_the_firewall_rules_that_only_peers_reach_the_cl
     with Host(tmp_path, provider).make() as host:
         host.filter()
         with ns.enter(f"{host.name}-node"):
-            assert set(packet_filter.dropped_packets(peer | stranger)) == stranger
+            assert set(packet_filter.Ruleset().dropped_packets(peer | stranger)) == stranger

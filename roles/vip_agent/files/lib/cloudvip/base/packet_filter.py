@@ -141,7 +141,7 @@ class BaseChain(NamedTuple):
     def __str__(self) -> str:
         return f"{self.program}, table {self.table}, chain {self.chain}"
 
-    def closed_ports(self, ports: int = port_sets.ALL, skips_undecided: bool = False) -> int:
+    def closed_ports(self, ports: int, skips_undecided: bool = False) -> int:
         """Return those of the destination `ports` at which this chain is certain to drop the packet.
 
         skips_undecided: assume that rules which may or may not match, such as blocklists and allowlists, do not.
@@ -182,11 +182,6 @@ class BaseChain(NamedTuple):
         return {**verdicts, _RETURN: verdicts.get(_RETURN, 0) | ports} if ports else verdicts
 
 
-def dropped_packets(packets: Iterable[Packet]) -> Dict[Packet, BaseChain]:
-    """Map each packet that the firewall drops to the chain that drops it. Raises process.ProcessError."""
-    return Ruleset().dropped_packets(packets)
-
-
 @contextlib.contextmanager
 def _parsing() -> Iterator[None]:
     try:
@@ -200,7 +195,7 @@ class Ruleset:
 
     def __init__(self) -> None:
         self._iptables: Dict[str, str] = {}
-        self._parsed: Dict[Packet, Dict[str, List[BaseChain]]] = {}
+        self._parsed: Dict[Packet, List[Tuple[str, BaseChain]]] = {}
         self._spans: Dict[Tuple[str, str], List[_Span]] = {}
         # The named sets that blocks() could not list, each with its table.
         self.unread_sets: List[str] = []
@@ -279,11 +274,8 @@ class Ruleset:
 
     def _chains_for(self, packet: Packet, hook: str = "") -> List[BaseChain]:
         if packet not in self._parsed:
-            hooks: Dict[str, List[BaseChain]] = {}
-            for name, chain in self._base_chains(packet):
-                hooks.setdefault(name, []).append(chain)
-            self._parsed[packet] = hooks
-        return self._parsed[packet].get(hook or packet.hook, [])
+            self._parsed[packet] = list(self._base_chains(packet))
+        return [chain for name, chain in self._parsed[packet] if name == (hook or packet.hook)]
 
     def _base_chains(self, packet: Packet) -> Iterator[Tuple[str, BaseChain]]:
         """Yield each base chain for the packet's IP version, after its hook."""

@@ -8,7 +8,7 @@ import contextlib
 from typing import Iterator
 
 from cloudvip.base.findings import PLAYBOOK, Finding, defect
-from cloudvip.base.packet_filter import Packet, dropped_packets
+from cloudvip.base.packet_filter import Packet, Ruleset
 from cloudvip.base.process import ProcessError
 from cloudvip.engines.peers import peers
 from cloudvip.report.doctor.node import ExaminedNode
@@ -26,6 +26,6 @@ def examine(node: ExaminedNode) -> Iterator[Finding]:
     }
     # If the firewall rules cannot be read, report nothing.
     with contextlib.suppress(ProcessError):
-        for packet, chain in dropped_packets(packets).items() if packets else ():
+        for packet, chain in Ruleset().dropped_packets(packets).items() if packets else ():
             remedy = f"if that chain is yours, open the ports of docs/installation.md there; otherwise {PLAYBOOK}"
             yield defect("firewall", f"{packets[packet]} is dropped by {chain}", remedy)
