@@ -244,7 +244,7 @@ def test_any_rules_of_iptables_parse_or_raise_process_error(lines):
         patch("cloudvip.base.packet_filter._ruleset", list),
         contextlib.suppress(ProcessError),
     ):
-        packet_filter.Ruleset().dropped_packets(["a", "b"])
+        packet_filter.Ruleset().dropped_packets([packet_filter.Packet("a", "b")])
 
 
 def test_any_rules_of_nftables_parse_or_raise_process_error():
@@ -257,7 +257,7 @@ def test_any_rules_of_nftables_parse_or_raise_process_error():
     with patch("cloudvip.base.process.run", lambda _: b""), patch("cloudvip.base.packet_filter._ruleset") as shown:
         for shown.return_value in mutations(ruleset):
             with contextlib.suppress(ProcessError):
-                packet_filter.Ruleset().dropped_packets(["a", "b"])
+                packet_filter.Ruleset().dropped_packets([packet_filter.Packet("a", "b")])
 
 
 # Files
