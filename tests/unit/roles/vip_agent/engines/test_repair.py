@@ -26,7 +26,8 @@ def test_keepalived_is_reloaded_only_after_a_lost_socket_or_a_renamed_interface(
     monkeypatch.setattr(repair, "has_socket", lambda: adverts.has_socket(str(tmp_path / "raw")))
     monkeypatch.setattr(repair, "name_interfaces", lambda _: is_renamed)
     calls = []
+    monkeypatch.setattr(repair, "systemctl", lambda arguments, _: calls.append(arguments[0]))
 
-    repair.repair(bench.mover, lambda arguments, _: calls.append(arguments[0]))
+    repair.repair(bench.mover)
 
     assert calls == ["reload"] * reloads

@@ -77,13 +77,11 @@ def _stacked(links: Sequence[Link], interface: str) -> List[Link]:
     found = [link for link in links if link.get("ifname") == interface]
     if not found:
         raise NetdevError(f"there is no interface {interface}")
-    pending = list(found)
-    while pending:
-        lower = pending.pop(0)
+    # The loop also visits the links that it appends.
+    for lower in found:
         for link in links:
             if link not in found and (link.get("link") == lower["ifname"] or link["ifname"] == lower.get("master")):
                 found.append(link)
-                pending.append(link)
     return found
 
 

@@ -111,9 +111,6 @@ def _query(name: str, subject: str, target: str, object_class: str) -> str:
 
 
 def _transaction(path: str, request: str) -> str:
-    descriptor = os.open(path, os.O_RDWR)
-    try:
-        os.write(descriptor, request.encode("ascii"))
-        return os.read(descriptor, 4096).decode("ascii").rstrip("\0")
-    finally:
-        os.close(descriptor)
+    with open(path, "r+b", buffering=0) as stream:
+        stream.write(request.encode("ascii"))
+        return stream.read(4096).decode("ascii").rstrip("\0")

@@ -53,7 +53,7 @@ class ExistingPacemakerEngine(Engine):
 
         del mover
         (state,) = unit_property("ActiveState", "pacemaker.service")
-        cib = crm_mon.parse(process.run(["cibadmin", "--query"], timeout=_SECONDS)) if state == "active" else _saved()
+        cib = crm_mon.parse(process.run(["cibadmin", "--query"], timeout=_SECONDS) if state == "active" else _saved())
         vital = resources.vital_resources(cib, config)
         found = [
             Obstacle(f"Pacemaker has no resource for group {group}", _CREATE, NO_RESOURCE, (group,))
@@ -88,13 +88,11 @@ class ExistingPacemakerEngine(Engine):
         raise MoveError("your Pacemaker cluster decides which nodes serve: use pcs node standby and unstandby")
 
 
-def _saved() -> "Element":
-    from cloudvip.engines.pacemaker.crm_mon import parse
-
+def _saved() -> bytes:
     if not os.path.exists(CIB_FILE):
-        return parse(b"<cib/>")
+        return b"<cib/>"
     with open(CIB_FILE, "rb") as stream:
-        return parse(stream.read())
+        return stream.read()
 
 
 def _stopped(state: str) -> List[Obstacle]:

@@ -8,7 +8,7 @@ stays in FAULT, or reports BACKUP although it receives no adverts and would neve
 from cloudvip.base.config import ConfigError
 from cloudvip.base.netdev import NetdevError
 from cloudvip.base.process import ProcessError
-from cloudvip.base.systemd import Systemctl, systemctl
+from cloudvip.base.systemd import systemctl
 from cloudvip.core.mover import Mover
 from cloudvip.engines.keepalived.adverts import has_socket
 from cloudvip.engines.keepalived.config import name_interfaces
@@ -18,7 +18,7 @@ from cloudvip.engines.keepalived.states import last_state
 _TIMEOUT = 3.0
 
 
-def repair(mover: Mover, run: Systemctl = systemctl) -> None:
+def repair(mover: Mover) -> None:
     """Reload keepalived if it has lost its VRRP socket or an interface was renamed. A reload moves no served group."""
     try:
         states = {last_state(mover.state, group) for group in mover.config().vrrp}
@@ -27,6 +27,6 @@ def repair(mover: Mover, run: Systemctl = systemctl) -> None:
         if has_lost_socket or is_renamed:
             why = "its interface has another name" if is_renamed else "it has lost its socket"
             mover.log.warning(f"vrrp: reloading keepalived, because {why}")
-            run(["reload", "--no-block", "keepalived.service"], _TIMEOUT)
+            systemctl(["reload", "--no-block", "keepalived.service"], _TIMEOUT)
     except (ConfigError, NetdevError, OSError, ProcessError) as error:
         mover.log.warning(f"vrrp: keepalived's interfaces cannot be checked: {error}")
