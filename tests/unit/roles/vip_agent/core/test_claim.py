@@ -203,12 +203,11 @@ def test_runtime_state_is_for_root_only_and_holds_no_half_written_file(holder: B
     assert {p.name for p in holder.run.iterdir()} == {
         "claimed-main.json",
         "claims-main.json",
-        "delivered-main.json",
         "endpoint-127.0.0.1.json",
         "events",
         "lock-main",
         "token.json",
-        "tried-claim-main.json",
+        "record-main.json",
     }
     assert {stat.S_IMODE(p.stat().st_mode) for p in holder.run.rglob("*") if p.is_file()} == {0o600}
     assert stat.S_IMODE((holder.run / "events").stat().st_mode) == 0o700

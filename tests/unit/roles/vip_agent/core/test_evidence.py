@@ -13,7 +13,7 @@ from cloudvip.cli.handlers import Invocation, run_reset_damping
 from cloudvip.core.audit import audit
 from cloudvip.engines.engine import EngineStatus
 from cloudvip.engines.pacemaker import unit as unit_agent
-from cloudvip.policy.claim_review import ask_api
+from cloudvip.policy.turns import ask_api
 from cloudvip.report.doctor import doctor
 from cloudvip.report.history import HistoryWriter
 from cloudvip.report.metrics import metrics
@@ -123,7 +123,7 @@ def test_a_recorded_claim_failure_is_cleared_when_the_api_returns_only_if_an_api
 
     assert verdict(mover).has_failed_before is not was_unreachable
     ask_api(mover, scripted.config, "main")
-    assert (mover.evidence("tried-claim-main") is None) is was_unreachable
+    assert (not mover.record("main").read().tried_at) is was_unreachable
 
 
 def test_a_claim_cancelled_because_the_vrrp_master_came_back_is_not_reported_as_a_failure(scripted):
@@ -132,7 +132,7 @@ def test_a_claim_cancelled_because_the_vrrp_master_came_back_is_not_reported_as_
 
     scripted.mover.claim("main", 60, superseded=lambda: "the master is back" * (scripted.clock.monotonic() > end))
 
-    assert scripted.mover.evidence("tried-claim-main").problem
+    assert scripted.mover.record("main").read().problem
     assert verdict(scripted.mover).exit_status == 0
 
 

@@ -5,10 +5,10 @@ from unittest.mock import Mock
 
 import pytest
 from cloudvip.base.fitness import Fitness
+from cloudvip.base.state import HINTS
 from cloudvip.core.budget import HOUR
 from cloudvip.core.events import QUEUE
-from cloudvip.core.evidence import OF_CLAIM, record_evidence
-from cloudvip.core.failures import CHECK, CLAIM, NO_STABLE_PEER, SERVICE
+from cloudvip.core.failures import CHECK, CLAIM, SERVICE
 from cloudvip.engines.keepalived.worker import VrrpWorker
 from cloudvip.engines.services import ServiceRunner
 from cloudvip.policy.decision import is_last_choice
@@ -36,7 +36,7 @@ class Node:
         write(bench.checks_file, {"name": "web", "type": "process", "process": "web", "timeout": 1, "fall": 1})
         for name in ("core.checks.run_checks", "core.checks.run_checks_as_user"):
             monkeypatch.setattr("cloudvip." + name, lambda *_: self.reasons)
-        bench.state.write(NO_STABLE_PEER, {"main": True})
+        bench.state.write(HINTS, {"main": {"flaps_on_peer": True}})
 
     def flap(self, count, after=5):
         """Let the check fail `after` seconds after each claim. Return the seconds for which each claim has waited."""
@@ -90,7 +90,7 @@ def test_if_a_health_check_fails_after_each_claim_on_all_nodes_only_automatic_cl
 
 
 def test_failover_is_not_delayed_if_the_failure_counter_cannot_be_written(flapping, bench):
-    (bench.run / "failures-main.json").mkdir(parents=True)
+    (bench.run / "record-main.json").mkdir(parents=True)
 
     assert flapping.flap(5) == [0] * 5
 
@@ -117,7 +117,7 @@ def test_with_keepalived_failover_of_a_broken_service_is_delayed_only_if_all_pee
     configure(bench, "web")
     bench.share()
     systemd.broken.add("web")
-    bench.state.write(NO_STABLE_PEER, unstable)
+    bench.state.write(HINTS, {group: {"flaps_on_peer": flaps} for group, flaps in unstable.items()})
     runner, moves, has_moved = ServiceRunner(bench.mover, "main", systemd), [], True
 
     for second in range(0, 110, 5):
@@ -204,7 +204,7 @@ def test_a_node_whose_service_failed_keeps_a_low_election_priority_for_minutes_a
 
 def test_a_node_whose_claim_failed_keeps_a_low_election_priority_until_the_other_nodes_have_failed_too(trio):
     def fail(mover):
-        record_evidence(mover.state, mover.clock, OF_CLAIM + "main", "refused")
+        mover.record("main").tried("refused", is_transient=False)
 
     trio.n3.call(fail)
     trio.run(620)

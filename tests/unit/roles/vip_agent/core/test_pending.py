@@ -104,15 +104,16 @@ def test_a_missing_address_is_put_back_while_another_link_is_down(holder):
     assert serves(holder, TRANSIT)
 
 
-def test_a_link_that_the_driver_resets_for_a_new_mtu_fails_no_monitor(holder):
+def test_a_link_that_the_driver_resets_for_a_new_mtu_fails_no_monitor_for_ten_seconds(holder):
     holder.meet_a_better_peer()
     holder.state.write(MTU_SET, {"at": holder.clock.monotonic()})
     holder.ip.no_carrier.add("ens5")
 
     assert holder.mover.monitor("main", True).outcome is Outcome.SUCCESS
     assert (serves(holder, TRANSIT), holder.pending()) == (True, {POD1["address"]: Cause.LINK})
-    # The health service hands over a group with such a VIP.
-    assert holder.mover.turn("main").failed() == {POD1["address"]: Cause.LINK}
+
+    holder.clock.sleep(10)
+    assert holder.mover.monitor("main", True).outcome is Outcome.FAILED
 
 
 @pytest.mark.parametrize("lost", [[POD1], [TRANSIT, POD1]], ids=["one on another machine", "a stale read"])

@@ -328,12 +328,12 @@ def test_after_fencing_the_holder_reclaims_the_vips_that_the_fenced_node_had_tak
     assert agent.node.run("claim", "main")[0] == 0
     assert loser.run("claim", "main")[0] == 0
     if let_go:
-        agent.node.state.write("yielded-main", {"at": agent.clock.now(), "split": "vr2"})
+        agent.node.mover.record("main").change(yielded_at=agent.clock.monotonic(), split={"vr2": 1})
 
     assert agent.run("reboot")[0] == 0
 
     assert holders(lab) == {agent.node.vnic(interface) for interface in SUBNETS}
-    assert agent.node.state.read("yielded-main") is None
+    assert not agent.node.mover.record("main").read().hold_down(agent.clock.monotonic())
 
 
 def set_maintenance(monkeypatch: pytest.MonkeyPatch, node: str, **by_lifetime: str) -> None:

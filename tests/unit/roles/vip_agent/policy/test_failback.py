@@ -7,7 +7,7 @@ from unittest.mock import Mock
 import pytest
 from cloudvip import cli
 from cloudvip.base.findings import failure
-from cloudvip.base.state import FAILING_BACK, MOVING
+from cloudvip.base.state import HINTS, MOVING
 from cloudvip.cli import move as move_command
 from cloudvip.core.budget import MoveBudget
 from cloudvip.core.events import QUEUE
@@ -60,7 +60,7 @@ def test_the_vip_group_fails_back_after_the_delay_and_the_wait_costs_no_cloud_ca
     assert cluster.run(40) == "n2"
     assert cluster.n1.events("released") == cluster.n2.events("moved") == ["failback: n2 has been healthy for 40 s"]
     assert spent(cluster.n2) == 1
-    assert cluster.n2.call(lambda mover: mover.state.read(FAILING_BACK + "main")) is None
+    assert cluster.n2.call(lambda mover: mover.state.hints("main").get("failback")) is None
 
 
 @pytest.mark.parametrize("names", [("n1", "n2"), ("n1",), ("n2",)])
@@ -210,7 +210,7 @@ def test_a_preferred_node_waiting_for_failback_runs_its_health_checks_without_ca
 
 
 def test_the_claim_of_a_failback_records_its_reason(bench):
-    bench.state.write(FAILING_BACK + "main", {"reason": "failback"})
+    bench.state.write(HINTS, {"main": {"failback": "failback"}})
     bench.mover.claim("main", 50)
 
     queue = bench.state.subdirectory(QUEUE)

@@ -8,10 +8,9 @@ from cloudvip.base import process
 from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.model import Presence
 from cloudvip.clouds.driver import Location, unknown_location
-from cloudvip.core.evidence import OF_CLAIM, record_evidence
 from cloudvip.engines.exchange import HealthMessage
 from cloudvip.engines.pacemaker.exchange import AttributeHealthExchange
-from cloudvip.policy.claim_review import ask_api
+from cloudvip.policy.turns import ask_api
 
 from tests.unit.roles.vip_agent.engines.test_retries import MOVED, STATUS
 
@@ -29,13 +28,13 @@ def test_a_permission_error_from_the_cloud_is_not_taken_for_an_outage_that_clear
     bench, monkeypatch, kind, was_transient, is_kept
 ):
     mover = bench.mover
-    record_evidence(mover.state, mover.clock, OF_CLAIM + "main", "has failed", is_transient=was_transient)
+    mover.record("main").tried("has failed", was_transient)
 
     for place in (unknown_location(CloudError(kind, "no")), Location(Presence.ELSEWHERE)):
         monkeypatch.setattr(mover, "cloud", Mock(**{"return_value.holders.return_value": {"vip": place}}))
         ask_api(mover, mover.config(), "main")
 
-    assert bool(mover.evidence(OF_CLAIM + "main")) is is_kept
+    assert bool(mover.record("main").read().problem) is is_kept
 
 
 @pytest.mark.parametrize(("failing", "warnings"), [("crm_resource", 2), ("crm_mon", 0), ("", 0)])

@@ -15,7 +15,6 @@ from cloudvip.base.netdev import Netdev
 from cloudvip.base.process import TimedOutError
 from cloudvip.core.budget import VoluntaryMove
 from cloudvip.core.evidence import OF_SERVICE, record_evidence
-from cloudvip.core.failures import NO_STABLE_PEER
 from cloudvip.core.maintenance import MaintenancePeriod
 from cloudvip.core.run_lease import is_playbook_running
 from cloudvip.engines.exchange import HealthMessage, decode
@@ -337,7 +336,7 @@ def test_an_active_node_with_an_old_configuration_hands_over_within_a_minute_to_
     pair.n2.call(lambda mover: mover.failures("main").count("a health check"))
 
     assert (pair.run(40), pair.run(20)) == ("n1", "n2")
-    assert pair.n2.call(lambda mover: mover.state.read(NO_STABLE_PEER)) is None
+    assert pair.n2.call(lambda mover: mover.state.hints("main").get("flaps_on_peer")) is None
 
 
 def test_no_vip_moves_while_a_playbook_repairs_the_same_fault_on_one_node_after_the_other(pair):

@@ -10,6 +10,7 @@ from cloudvip.base.config import Reader
 from cloudvip.base.state import State
 from cloudvip.core.evidence import OF_SERVICE
 from cloudvip.core.failures import Failures
+from cloudvip.core.record import RecordFile
 from cloudvip.engines.schedule import MONITOR_EVERY
 from cloudvip.engines.services import ServiceRunner
 
@@ -90,7 +91,8 @@ def keepalived(pair):
     config.groups = {"main": SimpleNamespace(name="main", vips=())}
     mover = SimpleNamespace(state=State(), clock=Clock(), config=lambda: config)
     mover.log = SimpleNamespace(warning=_raise, decision=lambda *_, **__: None)
-    mover.failures = lambda group: Failures(mover.state, mover.clock, group)
+    record = RecordFile(mover.state, mover.state, mover.clock, "main")
+    mover.failures = lambda group: Failures(mover.state, mover.clock, group, record)
     elections = {node: [] for node in NODES}
 
     def work(node, peer):

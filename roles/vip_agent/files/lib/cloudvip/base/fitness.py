@@ -33,8 +33,6 @@ NOT_READY = (*UNHEALTHY, BEHIND)
 LAST_CHOICE = (*UNABLE, DEGRADED, UNSYNCED, FAILED, SUSPECT)
 # The same, but only during a planned move that has rejected the node.
 LAST_CHOICE_IN_MOVE = (BEHIND, UNCERTAIN)
-# A flapping group would fare no better on the node.
-NO_RELIEF = (FLAPPING, UNFIT)
 
 
 class Fitness(NamedTuple):

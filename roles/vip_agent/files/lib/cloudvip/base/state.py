@@ -16,25 +16,22 @@ DURABLE_DIRECTORY = "/var/lib/cloudvip"
 _SPARE_DIRECTORY = "/dev/shm/cloudvip"
 # Prefix of a group's state file that counts the consecutive failures of each health check.
 FAILURES = "checks-"
-# Prefix of a group's state file that stores why the group failed, until it is released.
-FAILURE_REASON = "trouble-"
 # Prefix of a group's state file that lists the VIPs that the history has recorded as taken or pending.
 LOSSES = "losses-"
 # State file with the time at which this node last fenced another node.
 HAS_FENCED = "has-fenced"
-# Prefixes of a group's state files: the last audit's findings, the claim statistics, the record that an audit has given
-# the group up, and the marker of an unfinished apply().
-AUDITED, CLAIMS, YIELDED, APPLY_LATER = "audit-", "claims-", "yielded-", "due-"
+# Prefixes of a group's state files: the audit's findings, the claim statistics, the marker of an unfinished apply().
+AUDITED, CLAIMS, APPLY_LATER = "audit-", "claims-", "due-"
 # Prefix of the state file with the last codes of a group's monitors. It exists while Pacemaker runs the group here.
 MONITORED = "monitor-"
 # State file with the monotonic time at which this node last changed an MTU.
 MTU_SET = "mtu-set"
-# State file with the `flaws` and `unserved` that the health service has last found for each group that has a flaw.
-OWN_FITNESS = "fitness"
+# State file with what the health service tells a claim and a monitor: see State.hints().
+HINTS = "hints"
 # Prefix of the lock that is held during a planned move of a group.
 MOVING = "move."
-# Prefixes of the state files with the reason why this node hands a group over of its own accord, and gets one back.
-HANDING_OVER, FAILING_BACK = "giving-way-", "failing-back-"
+# Prefix of the state files with the reason why this node hands a group over of its own accord.
+HANDING_OVER = "giving-way-"
 # Prefix of the claim files. The controller and corosync.conf look for them too.
 _CLAIMED = "claimed-"
 
@@ -244,6 +241,14 @@ class State:
         except OSError as error:
             return os.open(self._spare_path("lock-" + group, error), flags, 0o600)
 
+    def hints(self, group: str) -> Dict[str, Any]:
+        """Return the health service's latest hints for a group. Any may be missing.
+
+        flaws, unserved: this node's. failback: the reason, while a peer hands the group back.
+        flaps_on_peer: present only if no peer would serve a flapping group better.
+        """
+        return dict((self.read(HINTS) or {}).get(group, {}))
+
     def has_claim(self, group: str) -> bool:
         """Return whether the group has a claim file, even a corrupt one."""
         return os.path.exists(self.path(_CLAIMED + group))
@@ -310,5 +315,4 @@ class State:
         self.remove(_CLAIMED + group)
         self.remove(AUDITED + group)
         self.remove(FAILURES + group)
-        self.remove(FAILURE_REASON + group)
         self.remove(LOSSES + group)

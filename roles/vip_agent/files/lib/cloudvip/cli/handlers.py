@@ -161,8 +161,8 @@ def run_reset_damping(call: Invocation) -> int:
     from cloudvip.core.services import configured_services
 
     for group in call.mover.config().groups:
-        call.mover.failures(group).reset()
-        call.mover.turn(group).store_failed({})
+        call.mover.record(group).change(failures={})
+        call.mover.record(group).forget_failure({})
         for service in configured_services(call.mover.config().file, group):
             Unit(service.unit, _SYSTEMD_SECONDS, systemctl).run_verb("reset-failed")
     forget_failures(call.mover.state, call.mover.durable)

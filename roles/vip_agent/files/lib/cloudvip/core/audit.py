@@ -22,7 +22,7 @@ from cloudvip.base.model import (
     decide_audit,
 )
 from cloudvip.base.netdev import NetdevError, observations
-from cloudvip.base.state import APPLY_LATER, AUDITED, HAS_FENCED, YIELDED, BusyError
+from cloudvip.base.state import APPLY_LATER, AUDITED, HAS_FENCED, BusyError
 from cloudvip.core import events
 from cloudvip.core.locations import ClaimLocations, locate_claimed
 from cloudvip.core.mover import Mover
@@ -174,9 +174,9 @@ class _RepairingAudit:
 
     def _remember(self, locations: ClaimLocations) -> None:
         """Store which VIPs the cloud delivers here, for a claim during a later outage of its API."""
-        turn, places = self._mover.turn(self._name), locations.places.items()
-        turn.forget_delivery({a for a, p in places if p.presence is Presence.ELSEWHERE and not p.maybe_stale})
-        turn.confirm({a for a, p in places if p.presence is Presence.HERE} - turn.delivered())
+        record, places = self._mover.record(self._name), locations.places.items()
+        record.forget_delivery({a for a, p in places if p.presence is Presence.ELSEWHERE and not p.maybe_stale})
+        record.confirm({a for a, p in places if p.presence is Presence.HERE}.difference(record.read().delivered))
 
     def _reconcile(self, locations: ClaimLocations, lost: Sequence[Vip]) -> Tuple[Group, Results]:
         """Take the `lost` VIPs back, and try the pending and new ones. Return the group, and all results."""
@@ -210,7 +210,7 @@ class _RepairingAudit:
     def _read_results(self, locations: ClaimLocations) -> Results:
         """Return the results that the locations show by themselves: a VIP is here, unconfirmed, or lacks an object."""
         results: Results = {}
-        taken = self._mover.turn(self._name).taken_by_peers() - self._claim.pending.keys()
+        taken = set(self._mover.record(self._name).read().taken) - self._claim.pending.keys()
         for address, place in locations.places.items():
             if place.presence is Presence.UNKNOWN and address in taken:
                 results[address] = Pending(Cause.NO_ANSWER, f"a peer has claimed it since, and {place.detail}")
@@ -274,7 +274,7 @@ class _RepairingAudit:
         mover, name = self._mover, self._name
         self._work.fields["vips"] = remove_addresses(mover, name)
         split = self._unreachable() if any(map(locations.is_with_peer, locations.existing().values())) else {}
-        mover.state.write(YIELDED + name, {"at": self._before.get(_DOUBTED, self._now), "split": split})
+        mover.record(name).change(yielded_at=self._before.get(_DOUBTED, self._now), split=split)
         events.record_event(mover.state, mover.clock, events.GAVE_UP, name, len(self._claim.vips), reason)
         result = Result(Outcome.NOT_RUNNING, reason)
         return mover.log_result(Operation.AUDIT, name, result, self._now, self._work.fields)

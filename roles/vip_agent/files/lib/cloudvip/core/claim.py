@@ -7,17 +7,17 @@ from typing import Any, Callable, Dict, Sequence
 
 from cloudvip.base.clock import Deadline, StallGuard
 from cloudvip.base.config import Config, ConfigError, EngineKnows, engine_always_knows
-from cloudvip.base.model import SPLIT_HOLD_DOWN, Claim, Group, Operation, Outcome, Result
+from cloudvip.base.model import Claim, Group, Operation, Outcome, Result
 from cloudvip.base.netdev import Interface, NetdevError, link_faults, observations
-from cloudvip.base.state import APPLY_LATER, AUDITED, FAILING_BACK, MOVING, YIELDED, BusyError, Lock
+from cloudvip.base.state import APPLY_LATER, AUDITED, MOVING, BusyError, Lock
 from cloudvip.core.address import is_abandoned, isolation_reason, lost_heartbeat
 from cloudvip.core.events import MOVED, record_event
-from cloudvip.core.evidence import OF_CLAIM, record_evidence
 from cloudvip.core.failures import CHECK, CLAIM, PACE
 from cloudvip.core.leaving import why_to_give_up
 from cloudvip.core.maintenance import LEAVE_COMMAND
 from cloudvip.core.node import ANNOUNCE_SECONDS, LocalNode
 from cloudvip.core.reconcile import PATIENCE, Work, commit, describe, reconcile, record_pending, updated
+from cloudvip.core.record import NEVER
 from cloudvip.core.release import release, remove_addresses, unless_released
 
 # A cancelled claim says nothing about this node, unless it had been failing for this many seconds.
@@ -48,7 +48,7 @@ def claim(
         return node.log_result(Operation.CLAIM, name, Result(Outcome.FAILED, refusal), began, {})
     node.log.decision(Operation.CLAIM.value, name, "started")
     before = node.state.held(name)
-    cause = node.reason or (node.state.read(FAILING_BACK + name) or {}).get("reason", "")
+    cause = node.reason or node.state.hints(name).get("failback", "")
     left, work = seconds - (node.clock.monotonic() - began), partial(_claim, node, name, engine_knows, patience)
     result = _with_lock(node, Operation.CLAIM, name, left, work, superseded)
     held = node.state.held(name)
@@ -72,22 +72,22 @@ def _refusal(node: LocalNode, name: str, split: _Split) -> str:
     # A claim with a reason comes from a person or an external elector, and never waits.
     if not node.reason and node.failures(name).is_paced(CHECK):
         return f"the group is flapping on all nodes, so this node waits for {PACE} s after its last failure"
-    yielded = node.state.read(YIELDED + name) or {}
-    left = SPLIT_HOLD_DOWN - (node.clock.monotonic() - yielded.get("at", 0.0))
-    missing = split() if yielded and 0 < left <= SPLIT_HOLD_DOWN else {}
+    record = node.record(name).read()
+    left = record.hold_down(node.clock.monotonic())
+    missing = split() if left else {}
     # If no other node answers for the VIPs, the winner has died, or has given the group up too.
-    if not missing or missing != yielded.get("split") or not (node.exclusive() or node.taken_by(name)):
+    if not missing or missing != record.split or not (node.exclusive() or node.taken_by(name)):
         return ""
     names = ", ".join(sorted(missing))
     return f"another node took the group over while this one did not see {names}; not taken back for {left:.0f} s"
 
 
 def _claim(node: LocalNode, name: str, engine_knows: EngineKnows, patience: float, work: Work) -> Result:
-    began, config, turn = node.clock.monotonic(), node.config(), node.turn(name)
+    began, config = node.clock.monotonic(), node.config()
     group = node.withheld.exclude_from(config.group_to_start(name, engine_knows))
     work.fields["vips"] = len(group.vips)
     # The owner of a foreign cluster expects that each start with a failed VIP fails.
-    known = set() if config.has_foreign_engine else turn.known_failed()
+    known = set() if config.has_foreign_engine else node.record(name).read().known_failed()
     held, interfaces = node.state.held(name), node.netdev.read()
     isolation = "" if held else _isolation(node, config, group, interfaces)
     if isolation:
@@ -107,7 +107,7 @@ def _claim(node: LocalNode, name: str, engine_knows: EngineKnows, patience: floa
             commit(node, new)
             if not config.exclusive:
                 node.announce(name, ANNOUNCE_SECONDS)
-            turn.plan(None, turn.tries())
+            node.record(name).change(ask_at=NEVER)
             reason = "" if held else why_to_give_up(node, new, interfaces, known, is_claim=True)
             work.fields["problem"] = reason or describe(new.pending)
             return Result(Outcome.FAILED if reason else Outcome.SUCCESS, reason)
@@ -132,9 +132,8 @@ def _undo(node: LocalNode, name: str, problem: str, began: float, work: Work) ->
     cause = lasting_error if work.abort_reason() else problem
     if cause:
         # A node that was cut off for some seconds elects itself, and cancels its claim when it is back.
-        earlier = node.evidence(OF_CLAIM + name)
-        is_transient = bool(work.abort_reason()) and not (earlier and earlier.problem and not earlier.is_transient)
-        record_evidence(node.state, node.clock, OF_CLAIM + name, cause, is_transient=is_transient)
+        earlier = node.record(name).read()
+        node.record(name).tried(cause, bool(work.abort_reason()) and (earlier.is_transient or not earlier.problem))
     # Restore the remaining time of lingering VIPs, because the cloud may still deliver them here.
     node.lingering.store(name, node.lingering.get(name, began))
     remove_addresses(node, name)
@@ -194,7 +193,7 @@ def _with_lock(
             if result.outcome is Outcome.SUCCESS:
                 # A successful claim or apply is a new decision, so reset the audit's retry counts and hold-down.
                 node.state.remove(AUDITED + name)
-                node.state.remove(YIELDED + name)
+                node.record(name).change(yielded_at=NEVER)
     except (BusyError, ConfigError, NetdevError, OSError) as error:
         in_use = operation is Operation.APPLY and isinstance(error, BusyError)
         result = Result(Outcome.SUCCESS if in_use else Outcome.FAILED, str(error))

@@ -9,7 +9,7 @@ import contextlib
 from typing import Any, Dict, Iterable, Mapping, Optional, Sequence
 
 from cloudvip.base.clock import Clock
-from cloudvip.base.state import FAILURE_REASON, LOSSES, State
+from cloudvip.base.state import LOSSES, State
 
 # The subdirectory of /run/cloudvip in which events wait for the history service.
 QUEUE = "events"
@@ -83,9 +83,3 @@ def record_restored(state: State, clock: Clock, group: str, addresses: Iterable[
         record_event(state, clock, RESTORED, group, len(back), reason, addresses=back)
         with contextlib.suppress(OSError):
             state.write(LOSSES + group, {address: kind for address, kind in known.items() if address not in back})
-
-
-def record_failure(state: State, group: str, reason: str, lingers: bool = False) -> None:
-    """Store why a held group has failed, because the engine's stop carries no reason. lingers: it may all the same."""
-    with contextlib.suppress(OSError):
-        state.write(FAILURE_REASON + group, {"reason": reason, "lingers": lingers})

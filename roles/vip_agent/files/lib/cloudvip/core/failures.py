@@ -1,13 +1,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A group's recent failures on this node. They detect flapping, and never hide a failure from the engine."""
 
-import contextlib
 import math
 from typing import Any, Dict, List
 
 from cloudvip.base.clock import Clock
 from cloudvip.base.state import State
 from cloudvip.core.events import FLAPPING, record_event
+from cloudvip.core.record import RecordFile
 
 CHECK, SERVICE, CLAIM = "a health check or a link", "an essential service", "the claim"
 # A group is flapping on a node if it has failed there within _QUICK seconds of each of its last _STREAK claims. The
@@ -15,16 +15,13 @@ CHECK, SERVICE, CLAIM = "a health check or a link", "an essential service", "the
 _QUICK, _STREAK, _CALM = 20, 3, 300
 # Seconds for which a node delays a group that is flapping on all nodes. With the election, that stays below a minute.
 PACE = 45
-# The state file in which the health service lists the groups that no peer serves better, each with whether it is
-# flapping on a peer too.
-NO_STABLE_PEER = "no-stable-peer"
 
 
 class Failures:
-    """The failures of one group since this node's boot. Write errors are ignored: they must not prevent a failover."""
+    """The failures of one group since this node's boot."""
 
-    def __init__(self, state: State, clock: Clock, group: str) -> None:
-        self._state, self._clock, self._group, self._file = state, clock, group, "failures-" + group
+    def __init__(self, state: State, clock: Clock, group: str, record: RecordFile) -> None:
+        self._state, self._clock, self._group, self._record = state, clock, group, record
 
     def count(self, cause: str) -> None:
         """Record a failure, before the group is released. The failures between two claims count as one."""
@@ -35,8 +32,7 @@ class Failures:
             streak = self._streak() + 1 if 0 <= self._clock.now() - claimed_at <= _QUICK else 0
             stored.update(claimed_at=claimed_at, streak=streak, cause=cause, at=now)
         earlier = stored["latest"][:-1] if is_repeat else stored.get("latest", [])
-        with contextlib.suppress(OSError):
-            self._state.write(self._file, dict(stored, latest=[*earlier, (now, cause)][-_STREAK:]))
+        self._record.change(failures=dict(stored, latest=[*earlier, [now, cause]][-_STREAK:]))
         if claim and claimed_at and not is_repeat and self._streak() == _STREAK:
             record_event(self._state, self._clock, FLAPPING, self._group, len(claim.vips), self.flapping())
 
@@ -53,13 +49,9 @@ class Failures:
         """Return whether the next claim (after a CHECK) or the next failover (for a SERVICE) has to wait."""
         if self._age() >= PACE or self._read().get("cause") != cause or not self.flapping():
             return False
-        flaps_on_peer = (self._state.read(NO_STABLE_PEER) or {}).get(self._group)
+        flaps_on_peer = self._state.hints(self._group).get("flaps_on_peer")
         # The only usable node moves nothing by claiming again, but interrupts its VIPs whenever it steps down.
         return flaps_on_peer is not None if cause == SERVICE else bool(flaps_on_peer)
-
-    def reset(self) -> None:
-        """Forget the failures. Raises OSError."""
-        self._state.remove(self._file)
 
     def _streak(self) -> int:
         return int(self._read().get("streak", 0)) if self._age() < _CALM else 0
@@ -68,4 +60,4 @@ class Failures:
         return self._clock.monotonic() - float(self._read().get("at", -math.inf))
 
     def _read(self) -> Dict[str, Any]:
-        return self._state.read(self._file) or {}
+        return dict(self._record.read().failures)

@@ -9,12 +9,13 @@ from cloudvip.base.config import Config, ConfigError
 from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.netdev import NetdevError
 from cloudvip.base.process import detach
-from cloudvip.base.state import HAS_FENCED, YIELDED
+from cloudvip.base.state import HAS_FENCED
 from cloudvip.clouds import CLOUDS
 from cloudvip.clouds.devices import DeviceFenceDriver
 from cloudvip.clouds.fencing import ANSWER_SECONDS, FenceDriver, TieBreaker
 from cloudvip.core.address import lost_address
 from cloudvip.core.mover import Mover
+from cloudvip.core.record import NEVER
 from cloudvip.core.restart_limit import RestartLimit
 
 # Timeout of one power action, in seconds. It is below Pacemaker's timeout, so that the agent can report the cause.
@@ -150,7 +151,7 @@ class Fencing:
             return
         for name in config.groups:
             # End the hold-down of a group that an audit has given up in favour of the node being fenced.
-            mover.state.remove(YIELDED + name)
+            mover.record(name).change(yielded_at=NEVER)
             if not config.exclusive:
                 mover.announce(name, _ANNOUNCE_SECONDS)
             elif self._has_taken(config, instance_id, name):

@@ -10,7 +10,6 @@ from cloudvip.base.model import Cause, Claim, Decision, Operation, Outcome, Pend
 from cloudvip.base.netdev import Interface, NetdevError, find, link_faults, observations
 from cloudvip.base.state import BusyError
 from cloudvip.core.address import is_taken_over, lost_address, lost_heartbeat
-from cloudvip.core.events import record_failure
 from cloudvip.core.leaving import why_to_give_up
 from cloudvip.core.node import PROBE_SECONDS, LocalNode
 from cloudvip.core.reconcile import commit, describe, record_pending
@@ -33,7 +32,7 @@ def monitor(node: LocalNode, name: str, repair: bool) -> Result:
     if repair and claim and claim.complete and interfaces:
         reason = _why_to_yield(node, claim, interfaces)
         if reason:
-            record_failure(node.state, name, reason)
+            node.record(name).change(trouble=reason, lingers=False)
             released = release(node, name)
             return Result(Outcome.NOT_RUNNING, reason) if released.outcome is Outcome.SUCCESS else released
         # This takes no lock, because an audit may hold it for many seconds.
@@ -46,7 +45,7 @@ def monitor(node: LocalNode, name: str, repair: bool) -> Result:
     if result.reason and result.outcome is not Outcome.SUCCESS:
         node.log_result(Operation.MONITOR, name, result, began, {})
     if repair and result.outcome is Outcome.FAILED:
-        record_failure(node.state, name, result.reason)
+        node.record(name).change(trouble=result.reason, lingers=False)
     return result
 
 
@@ -72,9 +71,9 @@ def _why_to_fail(node: LocalNode, claim: Claim, interfaces: Sequence[Interface])
         isolation = lost_heartbeat(node.config(), interfaces) if is_local else ""
         if isolation:
             # No peer can be asked, and one of them has probably taken over.
-            record_failure(node.state, claim.group, isolation)
+            node.record(claim.group).change(trouble=isolation, lingers=False)
             return isolation
-    return why_to_give_up(node, claim, interfaces, node.turn(claim.group).known_failed())
+    return why_to_give_up(node, claim, interfaces, node.record(claim.group).read().known_failed())
 
 
 def _repair(node: LocalNode, name: str, began: float) -> Result:
@@ -100,13 +99,13 @@ def _repair(node: LocalNode, name: str, began: float) -> Result:
                 else:
                     result = Result(Outcome.SUCCESS)
             elif decision.outcome is Outcome.FAILED:
-                record_failure(node.state, name, result.reason)
+                node.record(name).change(trouble=result.reason, lingers=False)
             result = unless_released(node, name, lock, result)
     except BusyError:
         return Result(Outcome.SUCCESS)
     except (NetdevError, OSError) as error:
         result = Result(Outcome.FAILED, f"the addresses cannot be put back: {error}")
-        record_failure(node.state, name, result.reason)
+        node.record(name).change(trouble=result.reason, lingers=False)
     return node.log_result(Operation.MONITOR, name, result, began, {}) if result.reason else result
 
 

@@ -15,7 +15,7 @@ from cloudvip.core.evidence import Evidence, latest_evidence
 from cloudvip.core.failures import Failures
 from cloudvip.core.linger import Lingering
 from cloudvip.core.maintenance import Maintenance
-from cloudvip.core.turns import Turn
+from cloudvip.core.record import RecordFile
 from cloudvip.core.withheld import Withheld
 
 if TYPE_CHECKING:
@@ -114,20 +114,20 @@ class LocalNode:
 
     def failures(self, name: str) -> Failures:
         """Return the recent failures of a group on this node."""
-        return Failures(self.state, self.clock, name)
+        return Failures(self.state, self.clock, name, self.record(name))
 
-    def turn(self, name: str) -> Turn:
-        """Return the results of this node's latest turn as the holder of a group."""
-        return Turn(self.state, self.durable, self.clock, name)
+    def record(self, name: str) -> RecordFile:
+        """Return what this node remembers of its turns as the holder of a group."""
+        return RecordFile(self.state, self.durable, self.clock, name)
 
     def left_out(self, group: Group, interfaces: Optional[Sequence[Interface]]) -> Set[str]:
         """Return the addresses of a group that this node does not serve as its holder, or could not as a standby."""
         claim = self.state.held(group.name)
         new = (address for address, each in claim.pending.items() if each.cause is Cause.NEW) if claim else ()
-        return self.turn(group.name).unserved(link_faults(interfaces, group.vips)).union(new)
+        return self.record(group.name).read().unserved(claim, link_faults(interfaces, group.vips)).union(new)
 
     def evidence(self, name: str) -> Optional[Evidence]:
-        """Return the result of this node's latest claim or start, also from before a reboot."""
+        """Return the result of this node's latest start of a service, also from before a reboot."""
         return latest_evidence(name, self.state, self.durable)
 
     def exclusive(self) -> bool:

@@ -10,7 +10,6 @@ from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.model import Cause, Claim, Group, Pending, Vip
 from cloudvip.base.netdev import Interface, link_faults
 from cloudvip.core.events import MISSING, record_loss, record_restored
-from cloudvip.core.evidence import OF_CLAIM, record_evidence
 from cloudvip.core.node import LocalNode
 from cloudvip.core.release import removable
 
@@ -44,18 +43,16 @@ def reconcile(
 
     interfaces: the result of Netdev.read(). Raises NetdevError.
     """
-    turn, began, faults = node.turn(name), node.clock.monotonic(), link_faults(interfaces, vips)
+    record, began, faults = node.record(name).read(), node.clock.monotonic(), link_faults(interfaces, vips)
     results: Dict[str, AssignResult] = {}
     # A VIP without a link stays where it is in the cloud, where its last holder may still forward.
     asked = [vip for vip in vips if vip.address not in faults]
-    delivered = turn.delivered()
-    is_delivered = delivered.issuperset(vip.address for vip in asked)
+    is_delivered = set(record.delivered).issuperset(vip.address for vip in asked)
     patience = config.pace("claim_timeout", _SHORT_PATIENCE if is_delivered else work.patience)
     crashes: List[str] = []
-    is_slow = Cause.NO_ANSWER in turn.failed().values()
 
     def assign() -> None:
-        _assign(node, config, asked, work._replace(patience=patience), is_slow, results)
+        _assign(node, config, asked, work._replace(patience=patience), bool(record.unanswered()), results)
         work.fields["cloud_ms"] = node.milliseconds(began)
 
     calls = crash.start_thread(assign, crashes.append) if asked else None
@@ -66,10 +63,10 @@ def reconcile(
         if calls:
             calls.join()
     _log_calls(list(results.values()), work.fields)
-    turn.confirm({address for address, result in results.items() if not result.error})
+    node.record(name).confirm({address for address, result in results.items() if not result.error})
     unasked = Pending(Cause.NO_ANSWER, "not claimed: no time was left to ask the cloud")
     tried: Results = {vip.address: Pending(Cause.REFUSED, crashes[0]) if crashes else unasked for vip in asked}
-    tried.update((address, _pending(result, address in delivered)) for address, result in results.items())
+    tried.update((address, _pending(result, address in record.delivered)) for address, result in results.items())
     tried.update(faults)
     return tried
 
@@ -151,15 +148,13 @@ def commit(node: LocalNode, claim: Claim) -> int:
     if dropped:
         node.netdev.remove(node.netdev.read(), dropped)
     node.state.write_claim(claim)
-    turn = node.turn(name)
-    turn.store_failed(claim.failed())
+    file = node.record(name)
+    file.change(failed={address: cause.value for address, cause in claim.failed().items()})
+    record = file.read()
     # A link's state is read afresh, so only the other failures stand until a success.
-    failed = {address: claim.pending[address] for address in turn.unserved(())}
-    earlier = node.evidence(OF_CLAIM + name)
-    is_transient = bool(earlier and earlier.is_transient) and {e.cause for e in failed.values()} == {Cause.NO_ANSWER}
-    record_evidence(
-        node.state, node.clock, OF_CLAIM + name, describe(failed), not (before and before.complete), is_transient
-    )
+    failed = record.unserved(claim, ())
+    is_transient = record.is_transient and bool(failed) and failed <= record.unanswered()
+    file.tried(describe({a: claim.pending[a] for a in failed}), is_transient, renew=not (before and before.complete))
     return len(dropped)
 
 

@@ -7,7 +7,7 @@ from typing import Any, Dict, Optional, Sequence
 from cloudvip.base.config import ConfigError
 from cloudvip.base.model import Claim, Operation, Outcome, Result, Vip
 from cloudvip.base.netdev import NetdevError, observations
-from cloudvip.base.state import FAILURE_REASON, FAILURES, HANDING_OVER, MOVING, Lock
+from cloudvip.base.state import FAILURES, HANDING_OVER, MOVING, Lock
 from cloudvip.core.events import RELEASED, record_event
 from cloudvip.core.linger import lingering_vips
 from cloudvip.core.node import LocalNode
@@ -25,9 +25,9 @@ def release(node: LocalNode, name: str, planned: bool = False, is_event: bool = 
     claim = node.state.held(name)
     # The VIPs of a renamed or merged group stay on this node, so its release is no event.
     is_succeeded = bool(claim and claim.vips and not removable(node, name, claim.vips))
-    failure = node.state.read(FAILURE_REASON + name) or {}
+    record = node.record(name).read()
     _mark(node, name)
-    may_linger = planned and (not failure or failure.get("lingers")) and not node.state.read(FAILURES + name)
+    may_linger = planned and (not record.trouble or record.lingers) and not node.state.read(FAILURES + name)
     _decide_linger(node, name, claim, bool(may_linger))
     try:
         fields["vips"] = remove_addresses(node, name)
@@ -39,8 +39,8 @@ def release(node: LocalNode, name: str, planned: bool = False, is_event: bool = 
     seconds = round(lingering.seconds) if lingering else 0
     node.log_result(Operation.RELEASE, name, result, began, dict(fields, linger_s=seconds or ""))
     if claim and result.outcome is Outcome.SUCCESS and not is_succeeded:
-        node.turn(name).end()
-        reason = node.reason or failure.get("reason", "") or _moved_by_command(node, name)
+        node.record(name).change(released_at=node.clock.monotonic())
+        reason = node.reason or record.trouble or _moved_by_command(node, name)
         if is_event:
             record_event(node.state, node.clock, RELEASED, name, len(claim.vips), reason, linger=seconds)
     return result
@@ -98,6 +98,8 @@ def remove_addresses(node: LocalNode, name: str) -> int:
     if lingering:
         node.netdev.linger(interfaces, [vip for vip in vips if vip.address in staying], lingering.seconds)
     node.netdev.remove(interfaces, [vip for vip in vips if vip.address not in staying])
+    if node.record(name).read().trouble:
+        node.record(name).change(trouble="", lingers=False)
     node.state.remove_claim(name)
     return sum(any(vip.address in i.addresses for i in interfaces) for vip in vips)
 

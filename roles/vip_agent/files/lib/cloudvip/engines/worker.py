@@ -7,12 +7,12 @@ import threading
 from cloudvip.base import crash
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import ConfigError
-from cloudvip.base.model import SPLIT_HOLD_DOWN, Group, Outcome, Presence
+from cloudvip.base.model import Group, Outcome, Presence
 from cloudvip.base.process import leave
 from cloudvip.core.audit import audit, is_in_doubt, retry
-from cloudvip.core.events import record_failure
 from cloudvip.core.locations import ClaimLocations
 from cloudvip.core.mover import Mover
+from cloudvip.core.record import NEVER
 from cloudvip.core.succession import unknown_successors
 from cloudvip.engines.schedule import GroupTask, Schedule
 from cloudvip.engines.services import ServiceRunner
@@ -39,8 +39,6 @@ class GroupWorker:
         self.schedule = Schedule()
         self._changed = threading.Condition()
         self.services = ServiceRunner(mover, name, engine_knows=self._engine_knows)
-        # The time at which an audit gave the group up to another master, in a network where both nodes can answer.
-        self._yielded_at = -SPLIT_HOLD_DOWN
         self._alone = False
 
     def start(self) -> None:
@@ -53,16 +51,16 @@ class GroupWorker:
         resumed: the node may have been master before this process started.
         alone: the node was elected right after the engine's start, without having seen another master.
         """
+        self._mover.record(self._name).change(yielded_at=NEVER, trouble="", lingers=False)
         with self._changed:
-            self._yielded_at = -SPLIT_HOLD_DOWN
             self._alone = alone
             self.schedule.promote(self._now(), claimed=resumed and self._held())
             self._changed.notify()
 
     def contest(self) -> None:
         """Schedule a check of the group, because a second master has just stepped down."""
+        self._mover.record(self._name).change(yielded_at=NEVER)
         with self._changed:
-            self._yielded_at = -SPLIT_HOLD_DOWN
             self._alone = False
             self.schedule.contest(self._now())
             self._changed.notify()
@@ -131,10 +129,9 @@ class GroupWorker:
         if task is GroupTask.RELEASE:
             return self._release()
         if task is GroupTask.CLAIM:
-            if self._now() < self._yielded_at + SPLIT_HOLD_DOWN and mover.taken_by(name):
+            if mover.record(name).read().hold_down(self._now()) and mover.taken_by(name):
                 # Another node still answers for the VIPs. This is not logged, because it is retried every few seconds.
                 return False
-            self._yielded_at = -SPLIT_HOLD_DOWN
             if self._defer_to_holder():
                 return False
 
@@ -161,7 +158,7 @@ class GroupWorker:
             if not self._monitor():
                 return self._held()
             if self.services.failed():
-                record_failure(mover.state, name, "one of its services has failed")
+                mover.record(name).change(trouble="one of its services has failed", lingers=False)
                 self._step_down_for_service()
             elif not self._held() and mover.withheld.read().get(name):
                 # This node has left the group to a newer peer. A hold-down would outlast the failure of that peer.
@@ -172,7 +169,7 @@ class GroupWorker:
             else:
                 audit(mover, name, _AUDIT_SECONDS, repair=True, may_be_split=True)
             if not self._held() and not mover.exclusive() and self.schedule.generation == generation:
-                self._yielded_at = self._now()
+                mover.record(name).change(yielded_at=self._now())
                 # Schedule no claim here. The next monitor does, and the claim then waits until no other node answers.
                 return True
             if is_in_doubt(mover, name):

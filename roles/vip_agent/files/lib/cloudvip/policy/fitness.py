@@ -25,7 +25,6 @@ from cloudvip.base.fitness import (
 from cloudvip.base.model import Group
 from cloudvip.base.netdev import Interface, link_faults
 from cloudvip.core.budget import HOUR
-from cloudvip.core.evidence import OF_CLAIM
 from cloudvip.core.failures import CLAIM, PACE, SERVICE
 from cloudvip.core.maintenance import LEAVE_COMMAND
 from cloudvip.core.mover import Mover
@@ -99,11 +98,11 @@ def fitness_of(
         failures = mover.failures(name)
         if failures.within(PACE):
             fitness = fitness.with_flaw(FAILED, "the group has just failed there")
-        claim, services = mover.evidence(OF_CLAIM + name), failed_services(mover, config, name)
+        record, services = mover.record(name).read(), failed_services(mover, config, name)
         if services:
             text = f"{services[0]} has failed there (repair it; then move the group there, or cloudvip reset-damping)"
             fitness = fitness.with_flaw(UNPROVEN).with_flaw(SERVICE_FAILS, text)
-        elif claim and claim.problem and not claim.is_transient:
+        elif record.problem and not record.is_transient:
             fitness = fitness.with_flaw(UNPROVEN, "its last attempt to serve has failed (see cloudvip doctor there)")
         # A third node must get its turn even if a service takes minutes to fail. Only the priority limits preemption.
         recent = failures.within(_LAST_CHOICE_SECONDS)
@@ -119,9 +118,10 @@ def fitness_of(
 
 def with_vips(fitness: Fitness, mover: Mover, group: Group, probed: Probe) -> Fitness:
     """Return a fitness with the VIPs that this node cannot serve."""
-    held, turn, addresses = mover.state.held(group.name), mover.turn(group.name), {vip.address for vip in group.vips}
+    held, record = mover.state.held(group.name), mover.record(group.name).read()
+    addresses = {vip.address for vip in group.vips}
     addresses -= {address for address, each in held.pending.items() if each.is_gone} if held else set()
-    failed = turn.unserved(probed.without_link) & addresses
+    failed = record.unserved(held, probed.without_link) & addresses
     if failed and not fitness.has(DEGRADED):
         fitness = fitness.with_flaw(DEGRADED, f"it cannot serve {min(failed)} (see cloudvip doctor there)")
     if held and failed.intersection(held.failed()):
@@ -131,7 +131,7 @@ def with_vips(fitness: Fitness, mover: Mover, group: Group, probed: Probe) -> Fi
         unserved=tuple(sorted(unserved)),
         failed=tuple(sorted(failed)),
         without_link=tuple(sorted(probed.without_link & addresses)),
-        tries=turn.tries(),
+        tries=record.tries,
     )
 
 

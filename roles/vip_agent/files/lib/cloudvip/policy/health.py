@@ -4,7 +4,7 @@
 import contextlib
 import hashlib
 import os
-from typing import Dict, Mapping, NoReturn, Optional, Set
+from typing import Any, Dict, Mapping, NoReturn, Optional, Set
 
 from cloudvip.base import systemd
 from cloudvip.base.clock import Deadline
@@ -14,9 +14,9 @@ from cloudvip.base.fitness import (
     FLAPPING,
     INCOMPLETE,
     LAST_CHOICE_IN_MOVE,
-    NO_RELIEF,
     PENDING,
     UNCERTAIN,
+    UNFIT,
     Fitness,
 )
 from cloudvip.base.generation import generation_of
@@ -24,9 +24,8 @@ from cloudvip.base.interfaces import InterfaceConfigurator, as_command, vip_inte
 from cloudvip.base.mtu import Mtus
 from cloudvip.base.netdev import NetdevError
 from cloudvip.base.netlink import WITH_IPV6, NetlinkWatcher
-from cloudvip.base.state import FAILING_BACK, HANDING_OVER, MOVING, OWN_FITNESS
+from cloudvip.base.state import HANDING_OVER, HINTS, MOVING
 from cloudvip.core.budget import MoveBudget
-from cloudvip.core.failures import NO_STABLE_PEER
 from cloudvip.core.mover import Mover
 from cloudvip.core.pins import Pin, merge_pins
 from cloudvip.core.router.settings import routing_of
@@ -37,13 +36,13 @@ from cloudvip.engines.exchange import HealthExchange, HealthMessage
 from cloudvip.engines.peers import peers
 from cloudvip.engines.registry import active_engine
 from cloudvip.engines.steering import MoveError
-from cloudvip.policy.claim_review import ClaimReview
 from cloudvip.policy.decision import failback_reason, is_last_choice
 from cloudvip.policy.examiner import Examiner
 from cloudvip.policy.fitness import Probe, fitness_of, probe, with_vips, without_link
 from cloudvip.policy.outdated import GenerationCheck, addresses_of
 from cloudvip.policy.placement import Placement
 from cloudvip.policy.source_check_watch import SourceCheckWatch
+from cloudvip.policy.turns import TurnReview
 from cloudvip.policy.upkeep import Upkeep
 from cloudvip.report.doctor.generation import missed_change
 
@@ -80,10 +79,13 @@ class HealthLoop:
         self._last_choice: Set[str] = set()
         self._preferring = [group for group, node in config.preferred_nodes.items() if node == config.node]
         self._generation_check = GenerationCheck(mover, config, exchange)
-        self._claim_review = ClaimReview(mover, config)
+        self._turn_review = TurnReview(mover, config)
         self._source_check_watch = SourceCheckWatch(mover, config)
         self._examiner, self._placement = Examiner(mover), Placement(mover, config, engine, exchange)
         exchange.renew = self._renewed
+        for group in config.groups:
+            # Reading a record that has no file yet costs a search for older ones.
+            mover.record(group).change()
 
     def step(self, has_changed: bool) -> None:
         """Run one round: read the peers' health, update this node's, move groups if due, and publish the result.
@@ -94,8 +96,7 @@ class HealthLoop:
         budget = MoveBudget(mover)
         others = self._exchange.cached()
         self._generation_check.step(others)
-        self._store_hints(others)
-        self._claim_review.step(self._message, others)
+        self._turn_review.step(self._message, others)
         has_changed |= self._source_check_watch.step(others)
         budget.merge(move for health in others.values() for move in health.moves)
         pins = merge_pins(mover, self._config.node, (health.pins for health in others.values()))
@@ -126,8 +127,7 @@ class HealthLoop:
         pause = Deadline(self._mover.clock, seconds)
         while True:
             own = self._message
-            flawed = {g: [list(f.flaws), list(f.unserved)] for g, f in own.fitness.items() if f.flaws}
-            self._mover.state.update(OWN_FITNESS, flawed)
+            self._mover.state.update(HINTS, {group: self._hints(group, others) for group in own.fitness})
             # A holder is never the last choice: the engine might move its group to a node of unknown health.
             self._last_choice = {g for g in own.fitness if g not in own.held and self._is_last(g, holders, others)}
             self._exchange.publish(own, self._last_choice, max(0.0, pause.remaining()))
@@ -140,7 +140,7 @@ class HealthLoop:
         """Return the latest message with what this node holds and can serve now."""
         mover, held = self._mover, self._mover.state.claimed_groups()
         # First, because the fitness depends on the deliveries.
-        return self._claim_review.deliveries(self._message, others)._replace(
+        return self._turn_review.deliveries(self._message, others)._replace(
             held=held,
             starting=starting_groups(self._config.file, mover.state, held),
             fitness=self._fitness(others),
@@ -162,9 +162,7 @@ class HealthLoop:
     def _probe(self) -> None:
         before, self._probed = self._probed, probe(self._mover, self._config)
         self._probed_at = self._mover.clock.monotonic()
-        if (
-            self._probed.unserved or self._probed.closed_ports or self._probed.without_link
-        ) and self._probed.reasons != before.reasons:
+        if self._probed.reasons and self._probed.reasons != before.reasons:
             self._mover.log.warning(f"health: cannot serve all VIPs: {self._probed.reasons[0].text}")
         elif before.reasons and not self._probed.reasons:
             self._mover.log.info("health: can serve all groups again")
@@ -207,17 +205,14 @@ class HealthLoop:
         )
         return successors(holder, {**standbys, self._config.node: own}, addresses, True)[:1] == [self._config.node]
 
-    def _store_hints(self, others: Mapping[str, HealthMessage]) -> None:
-        """Store the peers' data that a claim needs: whether it is paced, and whether it is a failback."""
-        state, config, unstable = self._mover.state, self._config, {}
-        for group in config.groups:
-            fitness = [health.fitness.get(group, Fitness()) for health in others.values()]
-            if all(peer.has(*NO_RELIEF) for peer in fitness):
-                unstable[group] = any(peer.has(FLAPPING) for peer in fitness)
-        state.update(NO_STABLE_PEER, unstable)
-        reason = {"reason": failback_reason(config.node, config.failback_delay)}
-        for group in self._preferring:
-            state.update(FAILING_BACK + group, reason if any(group in h.failing_back for h in others.values()) else {})
+    def _hints(self, group: str, others: Mapping[str, HealthMessage]) -> Dict[str, Any]:
+        own, rivals = self._message.fitness[group], [health.fitness.get(group, Fitness()) for health in others.values()]
+        hints: Dict[str, Any] = {"flaws": list(own.flaws), "unserved": list(own.unserved)}
+        if all(peer.has(FLAPPING, UNFIT) for peer in rivals):
+            hints["flaps_on_peer"] = any(peer.has(FLAPPING) for peer in rivals)
+        if group in self._preferring and any(group in health.failing_back for health in others.values()):
+            hints["failback"] = failback_reason(self._config.node, self._config.failback_delay)
+        return hints
 
 
 def compare_once(mover: Mover) -> None:

@@ -13,7 +13,6 @@ from cloudvip.base.config import ConfigError
 from cloudvip.base.model import Group
 from cloudvip.base.netdev import Interface, link_faults
 from cloudvip.base.process import ProcessError
-from cloudvip.base.state import FAILURE_REASON
 from cloudvip.base.systemd import systemctl
 from cloudvip.core.failures import CHECK
 from cloudvip.core.mover import Mover
@@ -69,8 +68,6 @@ class VrrpWorker(GroupWorker):
     def promote(self, resumed: bool = False, alone: bool = False) -> None:
         """Go on with the claim if no peer has taken the group that this node has offered."""
         is_back, self._offer = bool(self._offer), None
-        with contextlib.suppress(OSError):
-            self._mover.state.remove(FAILURE_REASON + self._name)
         super().promote(resumed or is_back, alone)
 
     def _engine_knows(self, _old: Group, new: Group) -> bool:
@@ -153,7 +150,7 @@ class VrrpWorker(GroupWorker):
         pause, election = Deadline(mover.clock, _FAULT_SECONDS), _FAULT_SECONDS + _ALONE_SECONDS
         with contextlib.suppress(OSError):
             election = _FAULT_SECONDS + election_seconds()
-        is_offer = self._held() and (mover.state.read(FAILURE_REASON + name) or {}).get("lingers")
+        is_offer = self._held() and mover.record(name).read().lingers
         self._offer = Deadline(mover.clock, election) if is_offer else None
         try:
             set_fault(mover, name, WORKER, math.inf)

@@ -14,7 +14,6 @@ from cloudvip.base.config import ConfigError, EngineKnows, is_group_name
 from cloudvip.base.fitness import Fitness
 from cloudvip.base.model import Operation, Outcome, Result
 from cloudvip.base.state import AUDITED, FAILURES, MONITORED, State
-from cloudvip.core.events import record_failure
 from cloudvip.core.failures import CHECK
 from cloudvip.core.mover import Mover
 from cloudvip.core.reconcile import PATIENCE
@@ -228,7 +227,7 @@ def _run_health_checks(mover: Mover, group: str, seconds: float) -> Result:
     if problem:
         mover.log.decision(Operation.MONITOR.value, group, outcome.name.lower(), problem=problem)
     if has_failed:
-        record_failure(mover.state, group, problem)
+        mover.record(group).change(trouble=problem, lingers=False)
         mover.failures(group).count(CHECK)
     return Result(outcome, problem)
 

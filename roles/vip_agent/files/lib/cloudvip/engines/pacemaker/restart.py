@@ -21,11 +21,10 @@ _PROBE = ("monitor", "0")
 
 def prepare_start(mover: Mover, group: str, resource: str) -> None:
     """Forget the delivered VIPs, unless the cloud must still deliver them to this node."""
-    turn = mover.turn(group)
-    released_at = mover.clock.monotonic() if mover.state.held(group) else turn.released_at()
-    is_recent = 0 <= mover.clock.monotonic() - released_at < _RESTART_SECONDS
-    if turn.delivered() and (not is_recent or _has_run_elsewhere(resource)):
-        turn.forget_delivery(turn.delivered())
+    record = mover.record(group).read()
+    is_recent = mover.state.held(group) or 0 <= mover.clock.monotonic() - record.released_at < _RESTART_SECONDS
+    if record.delivered and (not is_recent or _has_run_elsewhere(resource)):
+        mover.record(group).forget_delivery(record.delivered)
 
 
 def _has_run_elsewhere(resource: str) -> bool:

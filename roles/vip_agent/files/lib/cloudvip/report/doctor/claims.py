@@ -9,7 +9,7 @@ from cloudvip.base.model import Cause, Presence
 from cloudvip.base.state import LOSSES
 from cloudvip.clouds import CLOUDS
 from cloudvip.core.events import TAKEN
-from cloudvip.core.evidence import OF_CLAIM, TO_CLEAR, Evidence
+from cloudvip.core.evidence import TO_CLEAR
 from cloudvip.core.reconcile import describe
 from cloudvip.report.doctor.node import ExaminedNode
 from cloudvip.report.verdict import BROKEN, ENGINE
@@ -25,9 +25,9 @@ _REMEDIES = {
 }
 
 
-def date_of(evidence: Evidence) -> str:
+def date_of(at: float) -> str:
     """Format the time of a result, in this node's time zone."""
-    return time.strftime("%Y-%m-%d %H:%M", time.localtime(evidence.at))
+    return time.strftime("%Y-%m-%d %H:%M", time.localtime(at))
 
 
 def _is_answered(node: ExaminedNode) -> bool:
@@ -37,7 +37,7 @@ def _is_answered(node: ExaminedNode) -> bool:
 def examine(node: ExaminedNode) -> Iterator[Finding]:
     """Report each group's claim as passed, failed or untested. Must run after the cloud step."""
     for name, group in node.config.groups.items():
-        subject, claim, evidence = "claim of " + name, node.state.held(name), node.mover.evidence(OF_CLAIM + name)
+        subject, claim, record = "claim of " + name, node.state.held(name), node.mover.record(name).read()
         if claim:
             for cause, remedy in _REMEDIES.items():
                 pending = {address: each for address, each in claim.pending.items() if each.cause is cause}
@@ -50,12 +50,12 @@ def examine(node: ExaminedNode) -> Iterator[Finding]:
                 text = f"this node has lost {', '.join(lost)}, and has not got it back"
                 remedy = "journalctl -t cloudvip says who has it; the audit takes it back unless a peer serves it"
                 yield Finding(Level.FAILURE, ENGINE, text, remedy, temporary=True, kind=BROKEN, groups=(name,))
-        elif evidence and evidence.is_transient and _is_answered(node):
-            yield ok(subject, f"could not reach the API on {date_of(evidence)}, which answers again")
-        elif evidence and evidence.problem:
-            text = f"has failed here on {date_of(evidence)}: {evidence.problem}"
+        elif record.is_transient and _is_answered(node):
+            yield ok(subject, f"could not reach the API on {date_of(record.tried_at)}, which answers again")
+        elif record.problem:
+            text = f"has failed here on {date_of(record.tried_at)}: {record.problem}"
             yield Finding(Level.WARNING, subject, text, f"remove the cause; then {TO_CLEAR}", kind=FAILED_BEFORE)
-        elif evidence:
-            yield ok(subject, f"has last succeeded here on {date_of(evidence)}")
+        elif record.tried_at:
+            yield ok(subject, f"has last succeeded here on {date_of(record.tried_at)}")
         elif not CLOUDS[node.config.cloud].has_dry_run:
             yield untested(subject, f"group {name} has never been claimed", "run a drill")

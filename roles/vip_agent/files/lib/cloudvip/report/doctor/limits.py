@@ -5,8 +5,7 @@ from typing import Iterator
 
 from cloudvip.base.clock import duration
 from cloudvip.base.findings import Finding, defect, warning
-from cloudvip.base.model import SPLIT_HOLD_DOWN, Presence
-from cloudvip.base.state import YIELDED
+from cloudvip.base.model import Presence
 from cloudvip.core.audit import given_up
 from cloudvip.core.restart_limit import restarted_nodes
 from cloudvip.report.doctor.node import ExaminedNode
@@ -38,8 +37,6 @@ def examine(node: ExaminedNode) -> Iterator[Finding]:
 
 def _hold_down(node: ExaminedNode, group: str) -> float:
     """Return the seconds that are left of a group's hold-down; 0 unless the engine is still cut off from its peer."""
-    yielded, engine = node.mover.state.read(YIELDED + group), node.engine_status
-    if yielded and (group in engine.master_of or (yielded.get("split") and engine.unreachable)):
-        left = SPLIT_HOLD_DOWN - (node.mover.clock.monotonic() - float(yielded.get("at", 0.0)))
-        return left if 0 < left <= SPLIT_HOLD_DOWN else 0.0
-    return 0.0
+    record, engine = node.mover.record(group).read(), node.engine_status
+    is_cut_off = group in engine.master_of or (record.split and engine.unreachable)
+    return record.hold_down(node.mover.clock.monotonic()) if is_cut_off else 0.0

@@ -151,7 +151,7 @@ def _on_standby(
         text = f"lacks {', '.join(certain)}" if certain else f"fails its test: {failed_test}"
         return _obstacle(placed, text, "set the service up as on the other nodes")
     if evidence and evidence.problem:
-        text = f"has failed here on {date_of(evidence)}: {evidence.problem}"
+        text = f"has failed here on {date_of(evidence.at)}: {evidence.problem}"
         return Finding(Level.WARNING, subject, text, f"repair it; then {TO_CLEAR}", kind=kind)
     if placed.state == "failed" and not evidence and not (unit and unit.was_terminated):
         remedy = f"repair it (journalctl -u {name}); then {TO_CLEAR}"
@@ -163,8 +163,8 @@ def _on_standby(
     if has_test and not failed_test:
         return ok(subject, "passes its test")
     if evidence and not changed:
-        node.starts[name] = date_of(evidence)
-        return ok(subject, f"has last started here on {date_of(evidence)}")
+        node.starts[name] = date_of(evidence.at)
+        return ok(subject, f"has last started here on {date_of(evidence.at)}")
     if failed_test:
         return untested(subject, f"the test of {name} gives {failed_test}", "run a drill")
     text = f"{name} has not started with the present {changed[0]}" if evidence else f"{name} has never started"

@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Compare what this node remembers of its last turn with the peers' turns, and with the API."""
 
-import contextlib
 import threading
 from typing import Dict, Iterable, Mapping, Optional, Set
 
@@ -9,15 +8,15 @@ from cloudvip.base import crash
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config
 from cloudvip.base.model import Cause, Presence
-from cloudvip.core.evidence import OF_CLAIM, record_evidence
 from cloudvip.core.mover import Mover
+from cloudvip.core.record import NEVER
 from cloudvip.engines.exchange import HealthMessage
 
 # Seconds between two queries of the API, and the timeout of one.
 _INTERVAL, _CLOUD_TIMEOUT = 20.0, 10.0
 
 
-class ClaimReview:
+class TurnReview:
     """Orders the nodes' deliveries without their clocks: each node names those that it knew of before its own."""
 
     def __init__(self, mover: Mover, config: Config) -> None:
@@ -32,8 +31,9 @@ class ClaimReview:
         """Forget the deliveries that a peer's supersede, and return the message with the remaining ones."""
         delivered_at, supersedes = {}, {}
         for name, known in self._known.items():
-            turn, claim = self._mover.turn(name), self._mover.state.held(name)
-            at, delivered = turn.delivered_at(), turn.delivered()
+            file, claim = self._mover.record(name), self._mover.state.held(name)
+            record = file.read()
+            at, delivered = record.delivered_at, set(record.delivered)
             if at != known.get("", at):
                 self._earlier[name] = set(known.values())
             known[""] = at
@@ -41,11 +41,11 @@ class ClaimReview:
             for node, peer in others.items():
                 known[node] = peer.delivered_at.get(name, 0.0)
                 if at in peer.supersedes.get(name, ()) and name in peer.fitness:
-                    turn.forget_delivery(delivered.difference(peer.fitness[name].failed), by_peer=True)
+                    file.forget_delivery(delivered.difference(peer.fitness[name].failed), by_peer=True)
                 elif is_confirmed and name not in peer.held:
                     self._earlier[name].add(known[node])
             earlier = sorted(each for node, each in known.items() if node and each and each in self._earlier[name])
-            if turn.delivered():
+            if delivered and file.read().delivered:
                 delivered_at[name] = at
                 supersedes.update({name: earlier} if earlier else {})
         return own._replace(delivered_at=delivered_at, supersedes=supersedes)
@@ -54,22 +54,14 @@ class ClaimReview:
         """Forget a standby's failed VIPs when they no longer keep it from a second turn for the same defect."""
         unanswered = []
         for name, fitness in own.fitness.items():
-            turn = self._mover.turn(name)
-            failed = {} if self._mover.state.has_claim(name) else turn.failed()
-            holders = (
-                [
-                    each.fitness[name]
-                    for each in others.values()
-                    if name in set(each.held) - set(each.starting) and name in each.fitness
-                ]
-                if failed
-                else []
-            )
-            if Cause.NO_ANSWER in failed.values():
-                unanswered.append(name)
-            if any(not set(fitness.without_link) < set(holder.failed) for holder in holders):
-                turn.store_failed({})
-                turn.plan(None, 0)
+            record = self._mover.record(name).read()
+            if record.failed and not self._mover.state.has_claim(name):
+                unanswered += [name] if record.unanswered() else []
+                holders = (
+                    h for h in others.values() if name in h.held and name in h.fitness and name not in h.starting
+                )
+                if any(not set(fitness.without_link) < set(each.fitness[name].failed) for each in holders):
+                    self._mover.record(name).change(failed={}, ask_at=NEVER, tries=0)
         if unanswered and self._pause.remaining() <= 0 and not (self._thread and self._thread.is_alive()):
             # In a thread, because the health service must keep publishing while the API hangs.
             self._pause = Deadline(self._mover.clock, _INTERVAL)
@@ -82,17 +74,16 @@ class ClaimReview:
 
 def ask_api(mover: Mover, config: Config, name: str) -> None:
     """Find out whether a claim without an answer has met an outage, which says nothing against this node."""
-    turn, failure = mover.turn(name), mover.evidence(OF_CLAIM + name)
+    file = mover.record(name)
+    tried_at = file.read().tried_at
     places = mover.cloud(config).holders(config.groups[name].vips, _CLOUD_TIMEOUT).values()
-    if mover.state.has_claim(name) or failure != mover.evidence(OF_CLAIM + name):
+    record = file.read()
+    if mover.state.has_claim(name) or record.tried_at != tried_at:
         return
     if any(place.presence is Presence.UNKNOWN and not (place.refused or place.permanent) for place in places):
-        if failure and failure.problem:
-            record_evidence(mover.state, mover.clock, OF_CLAIM + name, failure.problem, False, True)
-    elif failure and failure.is_transient:
-        turn.store_failed({address: cause for address, cause in turn.failed().items() if cause is not Cause.NO_ANSWER})
-        with contextlib.suppress(OSError):
-            mover.state.remove(OF_CLAIM + name)
-            mover.durable.remove(OF_CLAIM + name)
+        if record.problem:
+            file.tried(record.problem, is_transient=True, renew=False)
+    elif record.is_transient:
+        file.forget_failure({a: cause for a, cause in record.failed.items() if a not in record.unanswered()})
     else:
-        turn.store_failed({a: Cause.REFUSED if each is Cause.NO_ANSWER else each for a, each in turn.failed().items()})
+        file.change(failed={**record.failed, **dict.fromkeys(record.unanswered(), Cause.REFUSED.value)})
