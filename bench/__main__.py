@@ -24,6 +24,7 @@ from bench import (
     decision,
     failover,
     idle,
+    load,
     measures,
     moves,
     plain,
@@ -55,6 +56,7 @@ class Part(enum.StrEnum):
     ROUTERS = "routers"
     SERVICES = "services"
     IDLE = "idle"
+    LOAD = "load"
     AWS = "aws"
     PLAIN = "plain"
     CERTAINTY = "certainty"
@@ -78,6 +80,7 @@ class Results:
     routers: list[Measure] = field(default_factory=list)
     services: list[Measure] = field(default_factory=list)
     idle: list[Measure] = field(default_factory=list)
+    load: list[Measure] = field(default_factory=list)
     aws: list[Measure] = field(default_factory=list)
     plain: list[Measure] = field(default_factory=list)
     certainty: list[Measure] = field(default_factory=list)
@@ -181,6 +184,8 @@ def main(
             results.services = _step("misbehaving services", lambda: list(services.services(runs)))
         if only in (None, Part.IDLE):
             results.idle = _step("idle routers", lambda: idle.idle("pacemaker") + idle.idle("keepalived"))
+        if only in (None, Part.LOAD):
+            results.load = _step("other programs' work", lambda: load.load("pacemaker") + load.load("keepalived"))
         if only in (None, Part.AWS):
             results.aws = _step("AWS", lambda: aws.aws(runs))
         if only in (None, Part.PLAIN):
@@ -196,7 +201,7 @@ def main(
         raise typer.Exit(1) from error
     outages = failover.measures(results.failovers) if results.failovers else []
     others = [results.moves, results.routers, results.services, results.aws, results.plain, results.certainty]
-    others += [results.provisioning, results.decision, results.idle, results.clusters]
+    others += [results.provisioning, results.decision, results.idle, results.load, results.clusters]
     found = [measure for part in (results.mover, outages, *others) for measure in part]
     data = report.to_json(found, results.curve, results.failovers, repetitions, results.versions)
     output.write_text(json.dumps(data, indent=2) + "\n", encoding="utf-8")

@@ -13,7 +13,7 @@ from bench.provisioning import BASELINE, previous_release
 from bench.rig import COMMAND, ROOT, host
 from bench.stats import Measure, Series, Unit
 
-_ENGINE = ("corosync", "pacemaker", "keepalived")
+ENGINE_UNITS = ("corosync", "pacemaker", "keepalived")
 _NODES = ("vr1", "vr2", "vr3")
 # Seconds: each timer fires in this time. Before it, a node has to calm down after the playbook's run.
 _WATCHED, _SETTLING = "300", "90"
@@ -44,7 +44,7 @@ def _build(lab: tuple[str, ...], checkout: Path, engine: str) -> Callable[[], di
 
 
 def _total(usage: Usage, key: str, unit: Unit, of_engine: bool = False) -> Series:
-    return Series((sum(value for name, value in usage[key].items() if (name in _ENGINE) == of_engine),), unit)
+    return Series((sum(value for name, value in usage[key].items() if (name in ENGINE_UNITS) == of_engine),), unit)
 
 
 def _measures(engine: str, role: str, ours: Usage, theirs: Usage) -> Iterator[Measure]:
@@ -52,7 +52,7 @@ def _measures(engine: str, role: str, ours: Usage, theirs: Usage) -> Iterator[Me
     cpu, cpu_before = (_total(usage, "percent", "%") for usage in (ours, theirs))
     yield Measure(f"{title}: share of a core", BASELINE, cpu, cpu_before, _CPU_BUDGETS[role])
     yield Measure("  the same", "the engine", cpu, _total(ours, "percent", "%", of_engine=True), None)
-    for unit in sorted(ours["percent"].keys() - set(_ENGINE)):
+    for unit in sorted(ours["percent"].keys() - set(ENGINE_UNITS)):
         before = theirs["percent"].get(unit)
         now = Series((ours["percent"][unit],), "%")
         yield Measure(f"  {unit}", BASELINE, now, Series((before,), "%") if before else None, None)

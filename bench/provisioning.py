@@ -100,15 +100,13 @@ class Site:
         return self.lab("exec", node, "--", "sh", "-c", command).strip()
 
 
-def previous_release() -> Path:
-    """Return a checkout of the previous release. Raises BenchError."""
-    checkout = CACHE / f"release-{PREVIOUS_RELEASE}"
+def previous_release(commit: str = PREVIOUS_RELEASE) -> Path:
+    """Return a checkout of an earlier release. Raises BenchError."""
+    checkout = CACHE / f"release-{commit}"
     if not checkout.exists():
-        archive = subprocess.run(["git", "archive", PREVIOUS_RELEASE], cwd=ROOT, capture_output=True, check=False)
+        archive = subprocess.run(["git", "archive", commit], cwd=ROOT, capture_output=True, check=False)
         if archive.returncode != 0:
-            raise BenchError(
-                f"The previous release, commit {PREVIOUS_RELEASE}, is not in this clone: {archive.stderr.decode()}"
-            )
+            raise BenchError(f"The earlier release, commit {commit}, is not in this clone: {archive.stderr.decode()}")
         partial = checkout.with_suffix(".partial")
         shutil.rmtree(partial, ignore_errors=True)
         partial.mkdir(parents=True)

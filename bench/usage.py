@@ -64,12 +64,19 @@ def main(settling: float, seconds: float) -> None:
     time.sleep(settling)
     cursor = _sh("journalctl --lines 0 --show-cursor").rpartition("cursor: ")[2].strip()
     before, first_pid = _cpu_seconds(), int(_sh("echo $$"))
-    time.sleep(seconds)
+    ours = [path for unit, path in _cgroups().items() if unit.startswith("cloudvip-") and path.suffix == ".service"]
+    peak, end = 0.0, time.monotonic() + seconds
+    while time.monotonic() < end:
+        # A service that has ended has no cgroup.
+        with contextlib.suppress(OSError):
+            peak = max(peak, sum(_megabytes(path) for path in ours if path.exists()))
+        time.sleep(max(0.0, min(0.5, end - time.monotonic())))
     # The node has a PID namespace of its own, in which the kernel numbers processes and threads consecutively.
     started = (int(_sh("echo $$")) - first_pid) % int(Path("/proc/sys/kernel/pid_max").read_text())
     usage = {
         "percent": {unit: (used - before.get(unit, 0)) * 100 / seconds for unit, used in _cpu_seconds().items()},
         "megabytes": {unit: _megabytes(path) for unit, path in _cgroups().items()},
+        "peak": peak,
         "processes": started * 60 / seconds,
         "lines": len(_sh(f"journalctl --quiet --after-cursor '{cursor}' {_NOT_KERNEL}").splitlines()) * 3600 / seconds,
     }
