@@ -53,6 +53,8 @@ IPV6 = {"shared_interfaces": [{**SHARED, "vips": [VIP6]}]}
         ({}, "", "ip rule add lookup 9", "next round"),
         ({}, "", "sysctl -qw net.ipv4.conf.eth0.rp_filter=1 net.ipv4.conf.eth0.rp_filter=2", "next round"),
         ({}, "", "nft add table inet t", "next round"),
+        ({}, "", f"ip address add {VIP}/32 dev eth0", "next round"),
+        ({}, f"ip address add {VIP}/32 dev eth0", f"ip address delete {VIP}/32 dev eth0", "at once"),
         ({}, "", "ip link set eth0 down", "at once"),
         ({}, "", "ip link delete eth0", "at once"),
         ({}, "", "ip address delete 10.0.0.1/24 dev eth0", "at once"),

@@ -125,8 +125,11 @@ class Node(Log):
             socket.queue.append(packet)
             self._simulation.wake(self.selecting)
 
-    def _notify(self, event):
-        self.receive(lambda each: each.groups & event, struct.pack("=IH10x", 16, _MESSAGE_TYPES[event]))
+    def _notify(self, event, is_arrival=False):
+        # A bare header counts as a change of the interfaces. An arriving VIP needs its address to be recognised.
+        vip = struct.pack("=B7xHH4B", 2, 8, 2, *map(int, self.cluster.case.vips[0].address.split(".")))
+        message = struct.pack("=IH10x", 16, _MESSAGE_TYPES[event]) + vip * is_arrival
+        self.receive(lambda each: each.groups & event, message)
 
     def select(self, sockets, _writers, _errors, seconds):
         end = self._simulation.now + seconds
@@ -140,7 +143,7 @@ class Node(Log):
             present = ("lo", *(name for name in self.interfaces if not self.has(MISSING, subject=name)))
             return json.dumps([self._link(name) for name in present]).encode()
         done = [self._change(line) for line in data.decode().splitlines()]
-        self._notify(ADDRESS_EVENT)
+        self._notify(ADDRESS_EVENT, is_arrival=not re.search(rb"delete \S+ dev (?!lo)", data))
         self.cluster.observe()
         if not all(done):
             raise ProcessError("ip failed with status 1: RTNETLINK answers: Permission denied")

@@ -19,7 +19,7 @@ INTERFACES: Mapping[int, int] = {_ROUTE: 0x1 | 0x10}
 WITH_IPV6: Mapping[int, int] = {**_GROUPS, _ROUTE: _GROUPS[_ROUTE] | 0x40500}
 # A router also watches the XFRM policies. Libreswan flushes all of them when it starts or stops.
 WITH_POLICIES: Mapping[int, int] = {**_GROUPS, NETLINK_XFRM: 0x8}
-# What an event means: nothing to us, a change that may need a repair, or a change of a link or of an IPv4 address.
+# What an event means: nothing to us, a change that may need a repair, or one of a link or its own IPv4 address.
 FOREIGN, OTHER, INTERFACE = range(3)
 # The least seconds between two reads, so that a stream of events is read in batches. The first event is read at once.
 _PAUSE = 0.02
@@ -59,7 +59,7 @@ class NetlinkWatcher:
         return has_event
 
     def wait_for_interfaces(self, seconds: float) -> bool:
-        """Wait up to `seconds` for an event of one of our links or its IPv4 addresses, and return whether one came.
+        """Wait up to `seconds` for an event of one of our links or its own IPv4 address, and return whether one came.
 
         The next wait() still reports all events that were read here.
         """

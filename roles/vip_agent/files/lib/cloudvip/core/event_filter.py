@@ -16,7 +16,7 @@ from cloudvip.core.router.routes import METRIC
 
 _NEW_LINK, _DELETED_LINK, _ADDRESSES, _ROUTES, _SETTINGS = 16, 17, (20, 21), (24, 25), (80, 81)
 _MAC, _NAME, _LINK_INFO, _KIND = 1, 3, 18, 1
-_LOCAL_ADDRESS, _INDEX_OF_SETTING = 2, 1
+_LOCAL_ADDRESS, _INDEX_OF_SETTING, _LOOPBACK = 2, 1, 1
 _DESTINATION, _OUTGOING, _METRIC, _TABLE = 1, 4, 6, 15
 # The main table, and the protocols kernel, boot, static, ra and dhcp.
 _MAIN, _KERNEL, _STATIC = 254, 2, (2, 3, 4, 9, 16)
@@ -39,7 +39,7 @@ class _Filter:
         self.config = config
         self._names = {*(vip.interface for vip in vips), *(nic.get("interface") for nic in nics)}
         self._macs = {mac.replace(":", "") for mac in (*(vip.mac for vip in vips), *(each.mac for each in desired))}
-        self._addresses = {own, *(vip.address for vip in vips), *(vip.primary for vip in vips)}
+        self._vips, self._own = {vip.address for vip in vips}, {own, *(vip.primary for vip in vips)}
         self._copies_routes = any(each.copies_routes for each in desired)
         self._has_ipv6 = any(":" in vip for each in desired for vip in each.vips)
         # The names of the links that may matter, by index. A link counts until an event shows it to be a guest's.
@@ -57,19 +57,23 @@ class _Filter:
             # A bridge reports on its ports once more, in messages of its own family.
             return INTERFACE if family == socket.AF_UNSPEC and self._is_our_link(kind, index, message) else FOREIGN
         if kind in _ADDRESSES and family == socket.AF_INET:
-            if (
-                index in self._links
-                or socket.inet_ntoa(attributes(message[24:])[_LOCAL_ADDRESS][4:]) in self._addresses
-            ):
-                return INTERFACE
-            # A router exempts the networks of all other links from SNAT.
-            return OTHER if self.config.router else FOREIGN
+            return self._rate_address(kind, index, message)
         if kind in _SETTINGS:
             index = struct.unpack_from("=4xi", attributes(message[20:])[_INDEX_OF_SETTING])[0]
         if kind in _ADDRESSES + _SETTINGS:
             # A negative index stands for all links.
             return OTHER if index < 0 or index in self._links else FOREIGN
         return OTHER if kind not in _ROUTES or self._is_our_route(message) else FOREIGN
+
+    def _rate_address(self, kind: int, index: int, message: bytes) -> int:
+        address = socket.inet_ntoa(attributes(message[24:])[_LOCAL_ADDRESS][4:])
+        # Do not take the processor from a claim that is under way. Of a release, the peers must learn at once.
+        if address in self._vips and (kind == _ADDRESSES[0] or index == _LOOPBACK):
+            return OTHER
+        if index in self._links or address in self._own:
+            return INTERFACE
+        # A router exempts the networks of all other links from SNAT.
+        return OTHER if self.config.router else FOREIGN
 
     def _is_our_link(self, kind: int, index: int, message: bytes) -> bool:
         found = attributes(message[32:])
