@@ -7,7 +7,9 @@ gateway, and each VIP gets a policy rule. An otherwise unmanaged interface also 
 that address, and its MTU. Only differences are applied, because an interface may be serving VIPs.
 """
 
+import contextlib
 import ipaddress
+import itertools
 import os
 import re
 import socket
@@ -439,7 +441,6 @@ def parse(links: List[Entry], routes: List[Entry], rules: List[Entry], ipv6: Seq
                 for route in sorted([*routes, *ipv6], key=lambda each: each.get("metric", 0))
                 if _is_static(route)
             ),
-            next((str(r.get("dev", "")) for r in routes if r["dst"] == "default" and "table" not in r), ""),
         )
     except (ValueError, KeyError, TypeError, AttributeError, OverflowError) as error:
         raise NetdevError(f"the output of ip is not understood: {error!r}") from error
@@ -455,6 +456,15 @@ def _is_ours(entry: Entry) -> bool:
     # `ip` prints a table's name instead of its number, if it has one.
     table = str(entry.get("table", ""))
     return table.isdigit() and int(table) in TABLES
+
+
+def _default_interface() -> str:
+    """Return the interface of the main table's default route. `ip` would read all routes to find it."""
+    with contextlib.suppress(OSError), open("/proc/net/route", encoding="utf-8", errors="replace") as stream:
+        # The routes are sorted by destination. The first line has the headings, and the eighth column is the mask.
+        rows = itertools.takewhile(lambda row: row[1] in ("Destination", "00000000"), map(str.split, stream))
+        return next((row[0].strip("*") for row in rows if row[7] == "00000000"), "")
+    return ""
 
 
 class InterfaceConfigurator(Ip):
@@ -480,9 +490,8 @@ class InterfaceConfigurator(Ip):
             routes += [route for protocol in _STATIC for route in self.routes("-4", protocol=protocol, dev=link.name)]
         if ipv6_rules and any(":" in vip for each in desired for vip in each.vips):
             ipv6 += [route for protocol in _STATIC for route in self.routes("-6", protocol=protocol)]
-        if any(each.known_networks for each in desired):
-            routes = self.routes("-4", to="default") + routes
-        return parse(links, routes, rules + ipv6_rules, ipv6)
+        default = _default_interface() if any(each.known_networks for each in desired) else ""
+        return parse(links, routes, rules + ipv6_rules, ipv6)._replace(default_interface=default)
 
     def _tables(self, family: str) -> Tuple[List[Entry], List[Entry]]:
         """Return all rules, and the routes of those of our tables that have a rule or a route of ours."""

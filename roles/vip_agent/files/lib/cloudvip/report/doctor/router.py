@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Check a router's routes, its nftables table and its connection sync."""
 
-from typing import Callable, Iterator, Set
+from typing import Callable, Iterator
 
 from cloudvip.base.findings import Finding, defect, failure, ok, warning
 from cloudvip.base.netdev import NetdevError, swap_dots_and_slashes, sysctl
@@ -75,10 +75,6 @@ def examine_capacity(node: ExaminedNode) -> Iterator[Finding]:
         yield defect(subject, text, remedy)
 
 
-def _missing(node: ExaminedNode, routing: Routing) -> Set[routes.StaticRoute]:
-    return routes.wanted(routing, node.interfaces) - routes.read(node.mover.netdev)
-
-
 def _table(node: ExaminedNode, routing: Routing) -> Iterator[Finding]:
     if _persists(node, lambda: not kernel.has_table(node.mover, routing, node.interfaces)):
         text = f"the table {rules.TABLE} of nftables is not as the configuration says"
@@ -109,9 +105,11 @@ def _gate(node: ExaminedNode, routing: Routing) -> Iterator[Finding]:
 
 def _routes(node: ExaminedNode, routing: Routing) -> Iterator[Finding]:
     names = {network.destination: network.name for subnet in routing.subnets for network in subnet.networks}
-    is_missing = _persists(node, lambda: _missing(node, routing))
     wanted, present = routes.wanted(routing, node.interfaces), routes.read(node.mover.netdev)
-    if is_missing and wanted - present:
+    # Each read walks all routes of the kernel, so read again only if a change may be in progress.
+    if _persists(node, lambda: wanted - present):
+        wanted, present = routes.wanted(routing, node.interfaces), routes.read(node.mover.netdev)
+    if wanted - present:
         first, *more = sorted(wanted - present)
         text = f"{names[first.destination]} has no route {first}" + (
             f", and {len(more)} more routes are missing" if more else ""
