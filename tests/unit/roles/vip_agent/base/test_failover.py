@@ -12,8 +12,8 @@ def without_link(*addresses):
     return Fitness(unserved=addresses, failed=addresses, without_link=addresses)
 
 
-def refused(*addresses, tries=0):
-    return Fitness(unserved=addresses, failed=addresses, tries=tries)
+def refused(*addresses, last_turn=0):
+    return Fitness(unserved=addresses, failed=addresses, last_turn=last_turn)
 
 
 # Whether the peer gets the group: while A is served; while nothing is; and after a turn that has served nothing.
@@ -51,7 +51,12 @@ def test_a_vip_that_does_not_count_moves_nothing():
     assert successors(without_link(B), {"n2": Fitness()}, {A}) == []
 
 
-def test_peers_with_defects_come_last_and_those_that_have_tried_most_often_after_them():
-    peers = {"n1": refused(*BOTH, tries=2), "n2": refused(*BOTH, tries=1), "n3": Fitness((STALE,)), "n4": SILENT}
+def test_peers_with_defects_come_last_and_those_that_have_tried_most_recently_after_them():
+    peers = {
+        "n1": refused(*BOTH, last_turn=2),
+        "n2": refused(*BOTH, last_turn=1),
+        "n3": Fitness((STALE,)),
+        "n4": SILENT,
+    }
 
     assert successors(refused(*BOTH), peers, set(BOTH), has_waited=True) == ["n4", "n3", "n2", "n1"]

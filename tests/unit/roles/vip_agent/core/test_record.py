@@ -40,11 +40,11 @@ def test_the_files_of_release_0_8_open_whole(record):
     for name, content in (OF_0_8_ON_DISK | OF_0_8_IN_RUN).items():
         state.write(name, content)
 
-    file.change(tries=1)
+    file.change(last_turn=1)
 
     assert file.read() == LASTING._replace(
         failed={B: "refused"},
-        tries=1,
+        last_turn=1,
         trouble="n2 may do better",
         lingers=True,
         released_at=10.0,

@@ -177,7 +177,8 @@ def _served(cluster, began):
     for group, vips in cluster.case.groups.items():
         holders = [node for node in cluster.holders(group) if node.has_link(FIRST)]
         served = {vip for vip in vips if (_up_since(cluster, vip) or began + LONG) < began + RESTS_WITHIN}
-        if len(holders) > 1:
+        # With keepalived, a holder releases when it has heard the next one.
+        if len(holders) > 1 and cluster.turns[group][-1][0] < cluster.simulation.now - 1:
             yield f"Safe: {group} has two holders"
         for node in _usable(cluster) if len(cluster.holders(group)) == len(holders) else ():
             could = {vip for vip in vips if _could_serve(cluster, node, vip)}
@@ -201,7 +202,10 @@ def _calm(cluster, began):
 
 def _was_served(cluster, group, at):
     """Return whether a VIP of a group was served shortly before a time."""
-    changes = ([each for each in cluster.answers[vip] if each[0] < at][-1] for vip in cluster.case.groups[group])
+    # An address that cannot be added answers only by chance, from the loopback interface.
+    refused = {each.subject for each in cluster.case.faults if each.kind == NO_ADDRESS and each.since < at < each.until}
+    vips = (vip for vip in cluster.case.groups[group] if vip.address not in refused)
+    changes = ([each for each in cluster.answers[vip] if each[0] < at][-1] for vip in vips)
     return any(is_up or then > at - 10 for then, is_up in changes)
 
 

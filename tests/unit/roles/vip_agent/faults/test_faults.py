@@ -68,6 +68,15 @@ SECOND_DEFECTS = {
     "read-only-nodes": broken_pair(ONE, defect(cases.READ_ONLY, ALL[:2])),
     "the-cloud-relents-to-n2": refused_standbys("n2", "n3"),
     "the-cloud-relents-to-n3": refused_standbys("n3", "n2"),
+    "the-cloud-relents-to-a-node-that-has-tried-often": Case(
+        ALL,
+        ONE,
+        (
+            Fault(cases.CHECK, ("n1", "n2"), START, END),
+            Fault(cases.REFUSED, ("n1", "n2"), START, END + 2 * LONG, vip(1).address, 400),
+            Fault(cases.REFUSED, ("n3",), START, END + 20, vip(1).address, 400),
+        ),
+    ),
     "a-slow-api": Case(ALL[:2], ONE, (Fault(cases.API_SLOW, ALL[:2], START, END), POWER_CUT)),
 }
 engines = pytest.mark.parametrize("engine", [Keepalived, Pacemaker], ids=lambda engine: engine.name)

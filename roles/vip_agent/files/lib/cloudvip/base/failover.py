@@ -34,6 +34,6 @@ def successors(
 
     def rank(node: str) -> List[int]:
         peer = peers[node]
-        return [peer.tries, peer.loses_service(holder), len(peer.unserved), len(peer.flaws), len(peer.closed_ports)]
+        return [peer.last_turn, peer.loses_service(holder), len(peer.unserved), len(peer.flaws), len(peer.closed_ports)]
 
     return sorted((node for node in sorted(peers) if may_help(peers[node])), key=rank)

@@ -42,7 +42,7 @@ class Fitness(NamedTuple):
     unserved: the addresses of the VIPs that the node cannot serve. temporary: all flaws may go away by themselves.
     failed: those of `unserved` that lack their link, or have failed in the node's latest turn; the others would arrive.
     without_link: those of `failed` that lack their link now. closed_ports: labels of the ports that it closes.
-    tries: how many turns in a row have served nothing.
+    last_turn: the nodes number the turns that serve nothing. This is the node's latest, or 0.
     """
 
     flaws: Tuple[str, ...] = ()
@@ -52,7 +52,7 @@ class Fitness(NamedTuple):
     failed: Tuple[str, ...] = ()
     without_link: Tuple[str, ...] = ()
     closed_ports: Tuple[str, ...] = ()
-    tries: int = 0
+    last_turn: int = 0
 
     def has(self, *flaws: str) -> bool:
         """Return whether the node has any of these flaws."""

@@ -29,9 +29,9 @@ def why_to_give_up(
     record = file.read()
     failed = record.unserved(claim, link_faults(interfaces, claim.vips)) & addresses
     serves_nothing, has_waited = bool(failed) and failed == addresses, NEVER < record.ask_at <= now
-    next_turn, tries = (now + TURN, record.tries) if serves_nothing else (NEVER, 0)
+    next_turn, last_turn = (now + TURN, record.last_turn) if serves_nothing else (NEVER, 0)
     if not failed or (failed <= known and not has_waited):
-        file.change(ask_at=min(record.ask_at, next_turn) if record.ask_at > now else next_turn, tries=tries)
+        file.change(ask_at=min(record.ask_at, next_turn) if record.ask_at > now else next_turn, last_turn=last_turn)
         return ""
     hints, mtu_age = node.state.hints(name), now - (node.state.read(MTU_SET) or {}).get("at", NEVER)
     own = Fitness(hints.get("flaws", ()), unserved=(*failed, *hints.get("unserved", ())), failed=tuple(failed))
@@ -44,7 +44,9 @@ def why_to_give_up(
         file.change(ask_at=now)
         return ""
     causes = {address: cause.value for address, cause in claim.failed().items()}
-    file.change(failed=causes, ask_at=next_turn, tries=tries + bool(names and serves_nothing))
+    if names and serves_nothing:
+        last_turn = 1 + max(last_turn, *(peer.last_turn for peer in peers.values()))
+    file.change(failed=causes, ask_at=next_turn, last_turn=last_turn)
     if not names:
         return ""
     reason = f"{describe(claim.pending)}; {' or '.join(names)} may do better"

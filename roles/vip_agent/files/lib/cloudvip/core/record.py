@@ -32,9 +32,9 @@ class Record(NamedTuple):
     taken: Sequence[str] = []
     # The causes of Claim.failed(). They outlast the release, so that a defect of all nodes gives each only one turn.
     failed: Mapping[str, str] = {}
-    # When the holder asks its peers again, and how many turns in a row have served nothing.
+    # When the holder asks its peers again, and Fitness.last_turn.
     ask_at: float = NEVER
-    tries: int = 0
+    last_turn: int = 0
     # Why the held group has failed, because the engine's stop carries no reason, and whether its VIPs may linger.
     trouble: str = ""
     lingers: bool = False

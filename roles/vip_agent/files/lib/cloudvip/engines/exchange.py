@@ -105,9 +105,9 @@ def decode(message: bytes, groups: Mapping[str, Group] = _NO_GROUPS) -> Optional
 
 
 def _fitness(flaws: Any, reason: Any, unserved: Any, temporary: Any, *more: Any) -> Fitness:
-    failed, without_link, ports, tries = more or (unserved, unserved, (), 0)
+    failed, without_link, ports, last_turn = more or (unserved, unserved, (), 0)
     return Fitness(
-        _texts(flaws), str(reason), unserved, bool(temporary), failed, without_link, _texts(ports), int(tries)
+        _texts(flaws), str(reason), unserved, bool(temporary), failed, without_link, _texts(ports), int(last_turn)
     )
 
 

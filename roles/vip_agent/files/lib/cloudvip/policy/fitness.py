@@ -131,7 +131,7 @@ def with_vips(fitness: Fitness, mover: Mover, group: Group, probed: Probe) -> Fi
         unserved=tuple(sorted(unserved)),
         failed=tuple(sorted(failed)),
         without_link=tuple(sorted(probed.without_link & addresses)),
-        tries=record.tries,
+        last_turn=record.last_turn,
     )
 
 

@@ -189,7 +189,7 @@ class HealthLoop:
             return is_rejected
         return (
             is_rejected
-            or bool(fitness.tries and holder.failed)
+            or bool(fitness.last_turn and holder.failed)
             or is_last_choice(fitness, holder, group in self._last_choice, rivals)
         )
 
@@ -198,8 +198,10 @@ class HealthLoop:
         if not holder.failed:
             return False
         own, addresses = self._message.fitness[group], {vip.address for vip in self._config.groups[group].vips}
-        # A silent node may be dead, so it comes first only in every other round of turns.
-        standbys = {node: SILENT for node in peers(self._config).values() if node not in others and own.tries % 2}
+        # A silent node may be dead, so it comes first only in every other turn.
+        standbys = {
+            node: SILENT for node in peers(self._config).values() if node not in others and holder.last_turn % 2 == 0
+        }
         standbys.update(
             (n, h.fitness_for(group, self._message.generation)) for n, h in others.items() if group not in h.held
         )
