@@ -5,6 +5,7 @@ import contextlib
 import fcntl
 import json
 import os
+import stat
 from _thread import get_ident
 from typing import Any, Dict, List, Optional
 
@@ -97,7 +98,8 @@ class State:
 
     def _has_spare(self) -> bool:
         # Every user can create a directory or a link in /dev/shm.
-        return bool(self.spare) and os.path.lexists(self.spare) and os.lstat(self.spare).st_uid == os.geteuid()
+        found = os.lstat(self.spare) if self.spare and os.path.lexists(self.spare) else None
+        return found is not None and (found.st_uid, found.st_mode) == (os.geteuid(), stat.S_IFDIR | 0o700)
 
     def _spare_path(self, file: str, error: OSError) -> str:
         """Return a file's path in the spare directory. Raises `error` if there is none."""
