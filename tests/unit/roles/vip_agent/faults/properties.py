@@ -271,6 +271,9 @@ def _honest(cluster):
     claims = [node.state.claim(group) for group in cluster.case.groups for node in cluster.holders(group)]
     reasons = {address: reason for claim in claims for address, reason in claim.pending.items()}
     lost = [vip for vip in cluster.case.vips if not cluster.answerer(vip) or vip.address in reasons]
+    if _has_defect(cluster, cluster.nodes, 0, OF_API):
+        # Only the API can tell that a VIP is deleted.
+        lost = [vip for vip in lost if not cluster.has_had(cluster.nodes[0], 0, [DELETED], vip.address)]
     reached = [node for node in cluster.nodes if node.has_link(FIRST)]
     if not lost or not reached or _is_split(cluster):
         return
