@@ -10,6 +10,7 @@ from unittest.mock import Mock
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.plan import shutdown_timeout
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker import fencing
+from cloudvip.base.failover import TURN
 from cloudvip.base.model import LINGER, SPLIT_HOLD_DOWN, TAKE_BACK_HOLD_DOWN
 from cloudvip.base.process import ProcessError
 from cloudvip.core import budget, restart_limit
@@ -38,6 +39,7 @@ def test_the_shutdown_timeout_covers_checking_the_target_node_and_the_slowest_cl
 
 
 FIGURES = {
+    "give another node": [TURN],
     "give way": [budget.MAX_MOVES],
     "fail back": [budget.MAX_FAILBACKS],
     "power a node on": [restart_limit.MAX_RESTARTS],
