@@ -72,7 +72,7 @@ def test_a_track_file_changes_without_free_space(run):
 
     run.state.overwrite("weight-main", 0)
 
-    assert (run.path / "weight-main.json").read_text() == "0"
+    assert (run.path / "weight-main.json").read_text() == "0\n"
 
 
 def test_a_spare_directory_of_another_user_is_neither_read_nor_written(run, monkeypatch):

@@ -233,18 +233,18 @@ def test_a_master_whose_claim_is_refused_lowers_its_weight_so_that_another_node_
     sleep = rig.bench.clock.sleep
 
     def watched(seconds: float) -> None:
-        weights.append((seconds, weight.read_text()))
+        weights.append((seconds, weight.read_text().strip()))
         sleep(seconds)
 
     monkeypatch.setattr(rig.bench.clock, "sleep", watched)
     rig.open()
-    assert weight.read_text() == "0"
+    assert weight.read_text() == "0\n"
     rig.bench.meet_a_better_peer()
     rig.bench.cloud.faults.append(Fault("PUT", "", 400, None, count=2))
 
     rig.hear(MASTER)
 
-    until(lambda: (2.0, "-254") in weights and weight.read_text() == "0")
+    until(lambda: (2.0, "-254") in weights and weight.read_text() == "0\n")
 
 
 def test_a_holder_keeps_its_vip_group_if_a_repeated_claim_fails(rig: Rig) -> None:
@@ -256,7 +256,7 @@ def test_a_holder_keeps_its_vip_group_if_a_repeated_claim_fails(rig: Rig) -> Non
 
     until(lambda: any("400" in line for line in rig.bench.log.lines))
     assert rig.held()
-    assert (rig.bench.run / "weight-main.json").read_text() == "0"
+    assert (rig.bench.run / "weight-main.json").read_text() == "0\n"
 
 
 @pytest.mark.parametrize("resumed", [False, True])
@@ -319,7 +319,7 @@ def test_a_master_without_adverts_from_peers_does_not_claim_while_another_node_s
     weights = []
 
     def taken_by(_: str) -> str:
-        weights.append(weight.read_text() if weight.exists() else "")
+        weights.append(weight.read_text().strip() if weight.exists() else "")
         return next(answers, "")
 
     monkeypatch.setattr(bench.mover, "taken_by", taken_by)
@@ -330,7 +330,7 @@ def test_a_master_without_adverts_from_peers_does_not_claim_while_another_node_s
 
     assert not bench.has(POD1["address"])
     assert weights[:12] == ["", "", *["-254"] * 10]
-    assert weight.read_text() == "0"
+    assert weight.read_text() == "0\n"
     assert "n2 has the group and sends no adverts to this node" in bench.log.lines[-1]
     work(bench, worker, 5)
     assert bench.has(POD1["address"])
@@ -352,7 +352,7 @@ def test_a_node_in_fault_state_because_a_peer_serves_the_vips_recovers_on_receiv
     worker.step()
 
     assert next(heard, None) is None
-    assert (bench.run / "weight-main.json").read_text() == "0"
+    assert (bench.run / "weight-main.json").read_text() == "0\n"
     assert not bench.has(POD1["address"])
 
 
@@ -369,7 +369,7 @@ def test_a_master_without_adverts_from_peers_claims_as_soon_as_the_holder_has_re
 
     worker.step()
 
-    assert (bench.run / "weight-main.json").read_text() == "0"
+    assert (bench.run / "weight-main.json").read_text() == "0\n"
     assert (bench.clock.sleeps, bench.log.lines[lines:]) == ([], [])
     work(bench, worker, 5)
     assert bench.has(POD1["address"])

@@ -154,8 +154,8 @@ class State:
         os.makedirs(self._directory, mode=0o700, exist_ok=True)
         descriptor = os.open(os.path.join(self._directory, name + ".json"), os.O_RDWR | os.O_CREAT, 0o600)
         try:
-            # keepalived reads the file when it is closed.
-            os.ftruncate(descriptor, os.write(descriptor, b"%d" % number))
+            # keepalived reads only the first line, so it never sees the rest of a longer number.
+            os.ftruncate(descriptor, os.write(descriptor, b"%d\n" % number))
         finally:
             os.close(descriptor)
 

@@ -100,7 +100,7 @@ class RecordFile:
         fields.update(tried_at=claim.get("at"), trouble=trouble.get("reason"))
         fields.update(delivered_at=delivery.get("at"), delivered=delivery.get("addresses"))
         dates = {"released_at": released.get("at"), "yielded_at": yielded.get("at")}
-        return {**fields, **{name: at - booted for name, at in dates.items() if _fits(at, 0.0)}}
+        return {**fields, **{name: at - booted for name, at in dates.items() if isinstance(at, float)}}
 
     def change(self, **fields: Any) -> None:
         """Change these fields. The first call also creates the file."""
