@@ -191,7 +191,9 @@ def _calm(cluster, began):
     """Each node gets at most one turn, and the group rests. Only while nothing is served do the turns go on, slowly."""
     for group, turns in cluster.turns.items() if not _is_split(cluster) else ():
         recent = [(at, name) for at, name in turns if at > began]
-        costly = [(at, name) for at, name in recent if _was_served(cluster, group, at)]
+        # A node that has lost its record cannot know in an outage of the API that it serves.
+        has_forgotten = all(_has_defect(cluster, cluster.nodes, 0, kinds) for kinds in ([cases.DAMAGED], OF_API))
+        costly = [(at, name) for at, name in recent if _was_served(cluster, group, at) and not has_forgotten]
         names = [name for _at, name in costly]
         is_rushed = len(recent) > 2 * len(cluster.nodes) + (cluster.simulation.now - began) / _PACE
         if is_rushed or len(set(names[:-1])) < len(names[:-1]):

@@ -118,6 +118,13 @@ def test_a_former_holder_s_clock_costs_nothing_while_the_api_is_down(ahead, engi
 
 
 @engines
+def test_a_dead_third_node_is_no_reason_to_move_for_a_shared_defect(engine, monkeypatch, tmp_path):
+    faults = Fault(cases.DEAD, ("n3",), START, LATER), Fault(cases.NO_CARRIER, ALL, START + 20, LATER, "eth1")
+
+    assert len(play(Case(ALL, SEVERAL, faults), engine, monkeypatch, tmp_path).turns["main"]) == 1
+
+
+@engines
 def test_a_silent_peer_with_the_same_defect_gets_one_try(engine, monkeypatch, tmp_path):
     shared = Fault(cases.NO_CARRIER, ALL[:2], START, LATER, "eth1")
     case = Case(ALL[:2], SEVERAL, (shared,), defects=(defect(cases.NO_HEALTH, ALL[:2]),))

@@ -21,6 +21,7 @@ from cloudvip.base.generation import generation_of
 from cloudvip.base.process import leave
 from cloudvip.core.mover import Mover
 from cloudvip.engines.exchange import HealthExchange, HealthMessage, decode
+from cloudvip.engines.keepalived import ping
 from cloudvip.engines.keepalived.adverts import connect, has_socket
 from cloudvip.engines.keepalived.config import router_ids
 from cloudvip.engines.keepalived.fault import NEUTRAL
@@ -137,7 +138,12 @@ class VrrpHealthExchange(HealthExchange):
                 awaited.discard(channel)
                 found[name] = health.fitness_for(group, generation_of(self._config)) if health else Fitness((BARRED,))
                 if not awaited or is_enough(found[name]):
-                    break
+                    return found
+        # A try for a dead peer would give the group to a living one that is ruled out. Pings may be filtered, so they
+        # prove a death only if that other peer answers.
+        addresses = {name: address for address, name in peers(self._config).items()}
+        if not is_urgent and ping.answers_elsewhere(addresses[name] for name in found if found[name] is not SILENT):
+            return {n: f for n, f in found.items() if f is not SILENT or ping.answers_elsewhere([addresses[n]])}
         return found
 
     def cached(self) -> Dict[str, HealthMessage]:
