@@ -21,7 +21,11 @@ def open_ports(cluster):
     return cluster.everywhere("nft --stateless list table inet firewalld"), in_cloud
 
 
-@on_bare(release("514825ec", "keepalived"), soak(release("3752d82d", "keepalived")))
+@on_bare(
+    release("3bb9b85a", "keepalived"),
+    soak(release("514825ec", "keepalived")),
+    soak(release("3752d82d", "keepalived")),
+)
 def test_the_pair_is_upgraded_and_then_gets_a_vip_a_move_and_a_power_cut(cluster, lab, subtests):
     build_with_the_release(cluster)
 

@@ -66,7 +66,12 @@ def test_routers_are_upgraded_fail_over_and_are_removed(cluster, lab):
     assert (routes(), lab.holders(), leftovers(cluster)) == (set(), {}, "")
 
 
-@on_bare(routers("514825ec", "pacemaker"), routers("514825ec", "keepalived"))
+@on_bare(
+    routers("3bb9b85a", "pacemaker"),
+    routers("3bb9b85a", "keepalived"),
+    soak(routers("514825ec", "pacemaker")),
+    soak(routers("514825ec", "keepalived")),
+)
 def test_routers_with_a_pending_vip_are_upgraded_and_serve_it_when_the_cloud_lets_them(cluster):
     del cluster.hosts[cluster.nodes.pop()]
     cluster.settings["vip_agent_verify_timeout"], released = 10, cluster.checkout
