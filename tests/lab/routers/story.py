@@ -12,6 +12,9 @@ ADDRESSES = {
     "customer2": "172.16.2.10",
     "customer3": "172.16.3.10",
 }
+TRANSIT, POD2 = "172.20.136.140", "10.0.0.36"
+# The probes that need pod2: of its VIP, and from its customer to the vendor.
+OF_POD2 = (POD2, "172.20.136.20")
 # The forward chain that Docker installs.
 DROP = "nft 'add table ip docker; add chain ip docker forward { type filter hook forward priority 0; policy drop; }'"
 UNDROP = "nft delete table ip docker"

@@ -5,16 +5,12 @@ import time
 
 import pytest
 
-from tests.lab.routers.story import KEEPALIVED, UNFENCED, UNWELL
+from tests.lab.routers.story import KEEPALIVED, OF_POD2, POD2, TRANSIT, UNFENCED, UNWELL
 from tests.lab.support.inventories import extra
 from tests.lab.support.lab import wait_until
 from tests.lab.support.recipe import on
 from tests.lab.support.traffic import Traffic, held_connections
 from tests.lab.support.vnics import detach_pod, pending
-
-TRANSIT, POD2 = "172.20.136.140", "10.0.0.36"
-# The probes that need pod2: of its VIP, and from its customer to the vendor.
-OF_POD2 = (POD2, "172.20.136.20")
 
 
 def holder_of(cluster):
