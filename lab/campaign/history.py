@@ -15,7 +15,7 @@ from dataclasses import replace
 from typing import NamedTuple, get_args
 
 from lab.app import Behaviour
-from lab.campaign.model import MENDS, Action, EngineName, Model, Phase, Step
+from lab.campaign.model import MENDS, Action, Defect, EngineName, Model, Phase, Step
 from lab.campaign.rounds import cloud_fault
 from lab.control import Direction
 
@@ -63,14 +63,24 @@ def history(seed: int, numbers: range, engine: EngineName, *, cloud: bool) -> It
     """
     chance, start = random.Random(seed), 1
     while True:
-        for theme in chance.sample(_THEMES, len(_THEMES)):
-            for walk in (_HEALTHY, list(_walk(chance, theme, Model(engine), cloud))):
-                steps = [*walk[: numbers[-1] - start], Step("repair")]
-                if start + len(steps) > numbers[0]:
-                    yield dict(enumerate(steps, start))
-                start += len(steps)
-                if start > numbers[-1]:
-                    return
+        for walk in _cycle(chance, engine, cloud):
+            steps = [*walk[: numbers[-1] - start], Step("repair")]
+            if start + len(steps) > numbers[0]:
+                yield dict(enumerate(steps, start))
+            start += len(steps)
+            if start > numbers[-1]:
+                return
+
+
+def _cycle(chance: random.Random, engine: EngineName, cloud: bool) -> Iterator[list[Step]]:
+    """Yield the steps of one episode for each theme, and of the fixed episodes between them."""
+    for index, theme in enumerate(chance.sample(_THEMES, len(_THEMES))):
+        yield _HEALTHY
+        if index == 1:
+            # Early enough for a short campaign to try each defect. Only a cloud can refuse a claim.
+            defects = (each for each in get_args(Defect) if cloud or each != "an old failed claim")
+            yield [Step("fail over", defect=defect) for defect in defects]
+        yield list(_walk(chance, theme, Model(engine), cloud))
 
 
 def _walk(chance: random.Random, theme: _Theme, model: Model, cloud: bool) -> Iterator[Step]:

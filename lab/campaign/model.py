@@ -21,7 +21,12 @@ Action = Literal[
     "maintenance on", "stop engine", "maintenance off", "maintenance off --force",
     "add VIP", "change router ID", "move", "kill move", "kill move --stand-aside", "repair",
     "break files", "mend files", "deny claims", "allow claims", "cut uplink", "mend uplink", "reset damping", "verdict",
+    "fail over",
 ]  # fmt: skip
+Defect = Literal[
+    "a stopped health service", "a frozen health service", "a full /run", "an old failed start", "an old failed claim"
+]
+"""A defect of a standby that excuses it from nothing. The cause of an old failure has been repaired."""
 MENDS: Mapping[Action, Action] = {
     "break files": "mend files", "deny claims": "allow claims", "cut uplink": "mend uplink",
 }  # fmt: skip
@@ -35,7 +40,8 @@ class Step:
     `node` is 0 for the node that held the VIPs when the current series of faults began, and 1 for its peer. `seconds`
     is the pause after the action if no node can serve the VIPs. `fault` is the parameter of the action `break cloud`,
     and `behaviour` that of `break service`. With `during`, the action happens while a planned move is slowly starting
-    or stopping the clustered service.
+    or stopping the clustered service. `fail over` gives the standby its `defect`, breaks the holder's link, and ends
+    both.
     """
 
     action: Action
@@ -45,10 +51,12 @@ class Step:
     fault: Mapping[str, Any] = field(default_factory=dict)
     behaviour: Behaviour = "failing-start"
     during: Phase | None = None
+    defect: Defect = "a full /run"
 
     def __str__(self) -> str:
         details: list[str] = [self.direction] if self.action == "partition" else []
         details += [self.behaviour] if self.action == "break service" else []
+        details += [f"despite {self.defect}"] if self.action == "fail over" else []
         details += [f"during a {self.during}"] if self.during else []
         return " ".join([self.action, *details, *(f"{key}={value}" for key, value in self.fault.items())])
 

@@ -55,7 +55,8 @@ def wait_for_service(step: Step, since: int, look: Callable[[], list[str]], cloc
 
     Return the seconds from `since` (monotonic ns) to the last problem, and the problems that outlasted the time limit.
     """
-    limit = _PACING + _PROFILE + (_DETECTION if step.action in ("stop proxy", "break service", "cut uplink") else 0)
+    is_noticed_late = step.action in ("stop proxy", "break service", "cut uplink", "fail over")
+    limit = _PACING + _PROFILE + (_DETECTION if is_noticed_late else 0)
     steady = _STEADY_AFTER_ELECTION if step.action in ("revive", "partition", "reconnect") else _STEADY
     last = (clock.now() - since) / NS_PER_S
     if last > limit:

@@ -15,8 +15,8 @@ from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Literal, NamedTuple
 
-from lab import app, engines
-from lab.campaign.model import Action, EngineName, Phase, Step
+from lab import app, defects, engines
+from lab.campaign.model import Action, Defect, EngineName, Phase, Step
 from lab.control import Act, Control, LabError
 from lab.drill import HEAL
 from lab.playbooks import Playbooks
@@ -100,6 +100,16 @@ _SCRIPTS: Mapping[Action, str] = {
         systemctl stop move
     """,
 }
+_DEFECTS: Mapping[Defect, defects.Scripts] = {
+    "a stopped health service": defects.STOPPED_HEALTH_SERVICE,
+    "a frozen health service": defects.FROZEN_HEALTH_SERVICE,
+    "a full /run": defects.FULL_RUN,
+}
+# For each old failure: the fault that causes it, and the repair.
+_CAUSES: Mapping[Defect, tuple[Action, Action]] = {
+    "an old failed start": ("break service", "mend service"),
+    "an old failed claim": ("deny claims", "allow claims"),
+}
 
 
 def peer_of(node: str) -> str:
@@ -121,6 +131,8 @@ class Pair:
         self.engine = engines.ENGINES[engine](exec_in)
         self._cloud, self._site = cloud, _BRIDGED if bridged else _SITES[cloud]
         self.vips = [f"{self._site.network}.{_FIRST_VIP}"]
+        # Without the bridge, the VIPs' link has the heartbeat too.
+        self.link_fault: Action = "cut uplink" if bridged else "linkdown"
         self._router_id = 1
         self._faults: dict[str, Act] = {}
         self._cloud_faults: dict[str, Mapping[str, object]] = {}
@@ -191,8 +203,8 @@ class Pair:
     def perform(self, step: Step, node: str) -> None:
         """Carry out one fault or admin action on a node.
 
-        lab.campaign.player handles the actions `repair` (end all faults) and `verdict` (verify the status report)
-        itself.
+        lab.campaign.player handles the actions `repair` (end all faults), `verdict` (verify the status report) and
+        `fail over` itself.
         """
         if step.during:
             self._begin_slow_move(step.during)
@@ -240,6 +252,28 @@ class Pair:
             case _:
                 _sh(node, _SCRIPTS[step.action])
 
+    def plant(self, defect: Defect, standby: str) -> None:
+        """Give the standby a harmless defect. Afterwards its peer serves the VIPs, as before."""
+        if defect in _DEFECTS:
+            _sh(standby, _DEFECTS[defect].damage)
+            return
+        holder, (cause, repair) = peer_of(standby), _CAUSES[defect]
+        # An earlier failure would pass for the new one.
+        self.perform(Step("reset damping"), standby)
+        self.perform(Step(cause), standby)
+        try:
+            # The move is meant to fail. Without --force, it would be refused before the standby has tried.
+            _sh(holder, "cloudvip move main --force || true")
+            _wait(f"nothing has failed on {standby}", lambda: _has_failed_before(standby))
+            _wait(f"{holder} does not serve again", lambda: self.holder() == holder and self.runs_programs(holder))
+        finally:
+            self.perform(Step(repair), standby)
+
+    def remove(self, defect: Defect, node: str) -> None:
+        """Repair a planted defect. The record of an old failure needs no repair, because a takeover replaces it."""
+        if defect in _DEFECTS:
+            _sh(node, _DEFECTS[defect].repair)
+
     def _begin_slow_move(self, phase: Phase) -> None:
         """Begin a planned move of the VIPs, and return while the clustered service is still starting or stopping.
 
@@ -278,6 +312,10 @@ class Pair:
 
 def _sh(node: str, script: str) -> str:
     return exec_in(node, ["sh", "-ec", script], _COMMAND_SECONDS)
+
+
+def _has_failed_before(node: str) -> bool:
+    return bool(json.loads(_sh(node, "cloudvip status --json || true") or "{}").get("has_failed_before"))
 
 
 def _wait(failure: str, condition: Callable[[], object]) -> None:

@@ -108,6 +108,8 @@ class Player:
                 self._repair(result)
             elif step.action == "verdict":
                 self._test_verdict(result)
+            elif step.action == "fail over":
+                self._test_failover(result)
             elif step.action in _MOVES:
                 self._move(result)
             else:
@@ -156,6 +158,17 @@ class Player:
         self._judge(result, self._clock.now(), promised=[1 - holder])
         if not result.problems:
             result.problems = self._play(result.number, Step("revive", holder)).problems
+
+    def _test_failover(self, result: Result) -> None:
+        """Give the standby a harmless defect, break the holder's link, and require a failover. Then repair both."""
+        holder = self._pair.holder() or result.node
+        result.node = peer_of(holder)
+        self._pair.plant(result.step.defect, result.node)
+        self._perform(Step(self._pair.link_fault, self._names.index(holder)))
+        self._judge(result, self._clock.now())
+        if not result.problems:
+            self._pair.remove(result.step.defect, result.node)
+            result.problems = self._play(result.number, Step("repair")).problems
 
     def _judge(self, result: Result, since: int, promised: Sequence[int] = ()) -> None:
         """Wait until the VIPs answer clients, and record the time and any problems in `result`.

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Generated fault histories: the steps for a seed, the nodes that must serve, and when clients count as served."""
 
+from contextlib import nullcontext
 from typing import get_args
 from unittest.mock import MagicMock
 
@@ -8,7 +9,9 @@ import pytest
 
 from lab.campaign import oracle, player
 from lab.campaign.history import history
-from lab.campaign.model import MENDS, Action, EngineName, Model, Step
+from lab.campaign.model import MENDS, Action, Defect, EngineName, Model, Step
+from lab.campaign.pair import Pair
+from lab.control import LabError
 from lab.probe import NS_PER_S
 from tests.unit.lab.test_campaign import TARGET, VIP, World, packets
 
@@ -51,9 +54,9 @@ def test_histories_draw_every_action_that_applies_to_the_engine_and_the_cloud(en
 
 
 @pytest.mark.parametrize(("cloud", "fault"), [(True, "deny claims"), (False, "cut uplink")])
-def test_the_first_120_steps_check_the_clusters_status_with_and_without_each_hidden_standby_fault(cloud, fault):
+def test_the_first_126_steps_check_the_clusters_status_with_and_without_each_hidden_standby_fault(cloud, fault):
     for seed in range(20):
-        text = ", ".join(map(str, steps(seed, range(1, 121), cloud=cloud).values()))
+        text = ", ".join(map(str, steps(seed, range(1, 127), cloud=cloud).values()))
         assert all(f"{each}, verdict, {MENDS[each]}, verdict" in text for each in ("break files", fault))
 
 
@@ -70,6 +73,59 @@ def test_a_campaign_cuts_the_holders_power_and_requires_a_failover_if_status_sai
     broken, asked = player.Player(pair, tmp_path).play([{1: Step("break files", 0), 2: Step("verdict", 1)}])
 
     assert (broken.node, asked.node, asked.power_cut, bool(asked.problems)) == ("n2", "n1", cut, cut)
+
+
+@pytest.mark.parametrize(("cloud", "unused"), [(True, set()), (False, {"an old failed claim"})])
+def test_the_first_31_steps_require_a_failover_despite_each_harmless_defect_of_the_standby(cloud, unused):
+    for seed in range(100):
+        planted = {
+            step.defect for step in steps(seed, range(1, 32), cloud=cloud).values() if step.action == "fail over"
+        }
+        assert planted == {*get_args(Defect)} - unused, seed
+
+
+@pytest.mark.parametrize("holder", ["n1", "n2"])
+@pytest.mark.parametrize(("cut", "mend"), [("cut uplink", "mend uplink"), ("linkdown", "revive")])
+@pytest.mark.parametrize("outage", [[], ["down"]])
+def test_a_campaign_plants_a_defect_before_it_breaks_the_holders_link_and_repairs_both_only_after_a_failover(
+    monkeypatch, tmp_path, holder, cut, mend, outage
+):
+    done, (standby,) = [], {"n1", "n2"} - {holder}
+    pair = MagicMock(engine_name="keepalived", vips=[], holder=lambda: holder, link_fault=cut)
+    pair.plant = lambda defect, node: done.append(f"plant {defect} {node}")
+    pair.remove = lambda defect, node: done.append(f"remove {defect} {node}")
+    pair.perform = lambda step, node: done.append(f"{step} {node}")
+    for name in ("Probe", "Player._wait_until_well", "save_evidence"):
+        monkeypatch.setattr(f"lab.campaign.player.{name}", MagicMock())
+    monkeypatch.setattr(oracle, "wait_for_service", lambda *_: done.append("judge") or (0, outage))
+
+    (result,) = player.Player(pair, tmp_path).play([{1: Step("fail over", defect="a full /run")}])
+
+    repairs = [] if outage else [f"remove a full /run {standby}", f"{mend} {holder}", "judge"]
+    assert done == [f"plant a full /run {standby}", f"{cut} {holder}", "judge", *repairs]
+    assert result.problems == outage
+    assert str(result).startswith(f"1 fail over despite a full /run ({standby})")
+
+
+@pytest.mark.parametrize("fails", [True, False])
+def test_an_old_failure_is_caused_by_a_real_move_and_its_cause_is_always_repaired(monkeypatch, fails):
+    control, scripts = MagicMock(), []
+
+    def run(node, script):
+        scripts.append((node, script))
+        return f'{{"has_failed_before": {str(fails).lower()}}}'
+
+    monkeypatch.setattr("lab.campaign.pair._sh", run)
+    monkeypatch.setattr("lab.campaign.pair._WAIT_SECONDS", 0.1)
+    monkeypatch.setattr("lab.campaign.pair.attempt", lambda *_: "n1")
+    monkeypatch.setattr(Pair, "holder", lambda _: "n1")
+
+    with nullcontext() if fails else pytest.raises(LabError, match="nothing has failed on n2"):
+        Pair(control, "keepalived", "oci").plant("an old failed claim", "n2")
+
+    assert [node for node, script in scripts if "cloudvip move" in script] == ["n1"]
+    assert control.add_fault.call_args[0][0]["node"] == "n2"
+    assert [call[0] for call in control.method_calls] == ["clear_faults", "add_fault", "clear_faults"]
 
 
 @pytest.mark.parametrize("engine", get_args(EngineName))
