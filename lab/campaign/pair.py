@@ -262,6 +262,8 @@ class Pair:
         self.perform(Step("reset damping"), standby)
         self.perform(Step(cause), standby)
         try:
+            # Let the service's `test` pass, because the status would report that failure instead of the failed start.
+            _sh(standby, "rm -f /run/app-broken")
             # The move is meant to fail. Without --force, it would be refused before the standby has tried.
             _sh(holder, "cloudvip move main --force || true")
             _wait(f"nothing has failed on {standby}", lambda: _has_failed_before(standby))
