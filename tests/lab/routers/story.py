@@ -19,7 +19,7 @@ OF_POD2 = (POD2, "172.20.136.20")
 DROP = "nft 'add table ip docker; add chain ip docker forward { type filter hook forward priority 0; policy drop; }'"
 UNDROP = "nft delete table ip docker"
 OURS = (
-    "nft list tables | grep cloudvip; ip route | grep -E 'metric (7000|4261419864|4278197080)'; ip xfrm policy; "
+    "nft list tables | grep cloudvip; ip route | grep -E 'metric (7000|4261419864|427819708[01])'; ip xfrm policy; "
     "pgrep -a conntrackd; pgrep -af 'cloudvi[p] router'"
 )
 # The routers' health check fails while this file exists.
