@@ -7,7 +7,7 @@ import threading
 from cloudvip.base import crash
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import ConfigError
-from cloudvip.base.model import Group, Outcome, Presence
+from cloudvip.base.model import Group, Outcome, Presence, Result
 from cloudvip.base.process import leave
 from cloudvip.core.audit import audit, is_in_doubt, retry
 from cloudvip.core.locations import ClaimLocations
@@ -167,7 +167,8 @@ class GroupWorker:
             if mover.state.needs_retry(name):
                 retry(mover, name, may_be_split=True)
             else:
-                audit(mover, name, _AUDIT_SECONDS, repair=True, may_be_split=True)
+                # An audit begins with a monitor, which gives a group up only once.
+                self._step_down_after(audit(mover, name, _AUDIT_SECONDS, repair=True, may_be_split=True))
             if not self._held() and not mover.exclusive() and self.schedule.generation == generation:
                 mover.record(name).change(yielded_at=self._now())
                 # Schedule no claim here. The next monitor does, and the claim then waits until no other node answers.
@@ -182,10 +183,13 @@ class GroupWorker:
 
     def _monitor(self) -> bool:
         """Run the monitor, and return False after stepping down for its failure."""
-        has_failed = self._mover.monitor(self._name, repair=True).outcome is not Outcome.SUCCESS and self._held()
+        return not self._step_down_after(self._mover.monitor(self._name, repair=True))
+
+    def _step_down_after(self, result: Result) -> bool:
+        has_failed = result.outcome is not Outcome.SUCCESS and self._held()
         if has_failed:
             self._step_down()
-        return not has_failed
+        return has_failed
 
     def _locate(self) -> ClaimLocations:
         """Query the cloud for the locations of the group's VIPs. After a local error, there are none."""
