@@ -223,7 +223,7 @@ class L2Driver(Driver):
         began = last = self._clock.uptime()
         for offset in _REPEAT_OFFSETS:
             if offset > seconds:
-                if not any(seen.nodes for seen in self._probe(vips, _REPLY_SECONDS).values()):
+                if not self.held_by_others(vips, Deadline(self._clock, _REPLY_SECONDS)):
                     return
                 # Keep announcing: a node that is frozen, or whose cluster has died, still answers ARP.
                 seconds, last = _REPEAT_OFFSETS[-1], last + _REPLY_SECONDS
