@@ -12,6 +12,8 @@ from cloudvip.core.node import LocalNode
 from cloudvip.core.reconcile import describe
 from cloudvip.core.record import NEVER
 
+# Seconds for which a holder that serves nothing keeps its group at least, unless the failure is new.
+_PAUSE = 4.0
 # Seconds after a change of an MTU in which a lost link moves nothing: some drivers reset it, on one node after another.
 _RESET_SECONDS = 10.0
 
@@ -21,8 +23,9 @@ def why_to_give_up(
 ) -> str:
     """Return why the engine has to choose another node; empty if the group stays. known: see Record.known_failed().
 
-    The peers are asked when a VIP has just failed, and after each TURN that has served nothing. While a part is served,
-    asking again would interrupt that part again, so the health service makes the later moves, as planned ones.
+    The peers are asked when a VIP has just failed, and by each monitor while nothing is served. A silent one gets a try
+    for each new failure and after each TURN. While a part is served, asking again would interrupt that part again, so
+    the health service makes the later moves, as planned ones.
     """
     name, now, addresses = claim.group, node.clock.monotonic(), claim.servable()
     file = node.record(name)
@@ -30,17 +33,21 @@ def why_to_give_up(
     failed = record.unserved(claim, link_faults(interfaces, claim.vips)) & addresses
     serves_nothing, has_waited = bool(failed) and failed == addresses, NEVER < record.ask_at <= now
     next_turn, last_turn = (now + TURN, record.last_turn) if serves_nothing else (NEVER, 0)
-    if not failed or (failed <= known and not has_waited):
-        file.change(ask_at=min(record.ask_at, next_turn) if record.ask_at > now else next_turn, last_turn=last_turn)
+    is_due = has_waited or not failed <= known
+    if not is_due:
+        next_turn = min(record.ask_at, next_turn) if record.ask_at > now else next_turn
+    if not failed or not (is_due or (serves_nothing and now >= next_turn - TURN + _PAUSE)):
+        file.change(ask_at=next_turn, last_turn=last_turn)
         return ""
     hints, mtu_age = node.state.hints(name), now - (node.state.read(MTU_SET) or {}).get("at", NEVER)
     own = Fitness(hints.get("flaws", ()), unserved=(*failed, *hints.get("unserved", ())), failed=tuple(failed))
     peers = None
     if is_claim or not 0 <= mtu_age < _RESET_SECONDS:
         peers = node.ask_peers(name, lambda peer: bool(successors(own, {"": peer}, addresses)), serves_nothing)
-    names = successors(own, peers or {}, addresses, has_waited)
+    asked = {peer: fitness for peer, fitness in (peers or {}).items() if is_due or fitness is not SILENT}
+    names = successors(own, asked, addresses, has_waited)
     # A claim that fails removes its addresses. A silent peer may be dead, so that try is left to the monitor.
-    if peers is None or (is_claim and names and all(peers[each] is SILENT for each in names)):
+    if peers is None or (is_claim and names and all(asked[each] is SILENT for each in names)):
         file.change(ask_at=now)
         return ""
     causes = {address: cause.value for address, cause in claim.failed().items()}

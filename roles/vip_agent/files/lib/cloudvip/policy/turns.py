@@ -61,7 +61,10 @@ class TurnReview:
                     h for h in others.values() if name in h.held and name in h.fitness and name not in h.starting
                 )
                 if any(not set(fitness.without_link) < set(each.fitness[name].failed) for each in holders):
-                    self._mover.record(name).change(failed={}, ask_at=NEVER, last_turn=0)
+                    kept = {
+                        address: cause for address, cause in record.failed.items() if address in fitness.without_link
+                    }
+                    self._mover.record(name).change(failed=kept, ask_at=NEVER, last_turn=0)
         if unanswered and self._pause.remaining() <= 0 and not (self._thread and self._thread.is_alive()):
             # In a thread, because the health service must keep publishing while the API hangs.
             self._pause = Deadline(self._mover.clock, _INTERVAL)
