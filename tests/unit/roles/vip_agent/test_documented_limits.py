@@ -92,8 +92,8 @@ def test_a_keepalived_that_keeps_ignoring_adverts_is_reloaded_at_the_documented_
     times, call = times_of_calls(rig.bench, 4)
     monkeypatch.setattr(consumer, "repair", call)
     monkeypatch.setattr(consumer, "signal", Mock())
-    # Its thread would outlive the test, and run into the stand-ins of later ones.
-    monkeypatch.setattr(consumer, "AddressGuard", Mock())
+    # Its threads would outlive the test, and run into the stand-ins of later ones.
+    monkeypatch.setattr(consumer.crash, "start_thread", Mock())
     monkeypatch.setattr(consumer.select, "poll", lambda: Mock(poll=lambda ms: rig.bench.clock.sleep(ms / 1000)))
     rig.keepalived.start()
 

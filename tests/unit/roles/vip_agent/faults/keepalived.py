@@ -191,10 +191,8 @@ class Keepalived:
         return Adverts(senders, senders)
 
     def _ping(self, addresses):
-        node, addresses = self._cluster.current(), list(addresses)
-        if any(node.hears(peer) and peer.own_address(FIRST) in addresses for peer in self._cluster.nodes):
-            return True
+        node = self._cluster.current()
         own = {address for address in addresses if node.has_address(address)}
         vips = [vip for vip in self._cluster.case.vips if vip.address in addresses and vip.address not in own]
-        self._simulation.sleep(0.1 * bool(addresses))
+        self._simulation.sleep(0.1)
         return any(self._cluster.answerer(vip) and node.has_link(vip.interface) for vip in vips)

@@ -125,6 +125,23 @@ def test_a_dead_third_node_is_no_reason_to_move_for_a_shared_defect(engine, monk
 
 
 @engines
+def test_a_silent_node_gets_the_group_before_one_with_the_holder_s_defect(engine, monkeypatch, tmp_path):
+    shared = Fault(cases.NO_CARRIER, ALL[:2], START, LATER, "eth1")
+    case = Case(ALL, SEVERAL, (shared,), defects=(defect(cases.NO_HEALTH, ALL[2:]),))
+
+    assert play(case, engine, monkeypatch, tmp_path).turns["main"][-1][1] == "n3"
+
+
+@engines
+def test_a_silent_node_that_serves_nothing_hands_the_group_back_within_seconds(engine, monkeypatch, tmp_path):
+    faults = Fault(cases.NO_CARRIER, ALL[:1], START, END, "eth1"), Fault(cases.NO_CARRIER, ALL[:2], LATER, END, "eth2")
+    case = Case(ALL[:2], (vip(1), vip(2)), faults, ("main",), defects=(defect(cases.NO_HEALTH, ALL[:1]),))
+
+    at, is_up = [each for each in play(case, engine, monkeypatch, tmp_path).answers[vip(1)] if each[0] < END][-1]
+    assert (is_up, at < LATER + 25) == (True, True)
+
+
+@engines
 def test_a_silent_peer_with_the_same_defect_gets_one_try(engine, monkeypatch, tmp_path):
     shared = Fault(cases.NO_CARRIER, ALL[:2], START, LATER, "eth1")
     case = Case(ALL[:2], SEVERAL, (shared,), defects=(defect(cases.NO_HEALTH, ALL[:2]),))

@@ -9,12 +9,14 @@ import select
 import socket
 import struct
 import time
-from typing import Collection, Dict, NamedTuple
+from typing import Collection, Dict, NamedTuple, Sequence, Tuple
 
 VRRP, _IPV4 = 112, 0x0800
 _SO_ATTACH_FILTER = 26
 # A BPF program that loads the IP protocol byte, accepts the first 128 bytes of VRRP packets, and drops other packets.
 _ONLY_VRRP = ((0x30, 0, 0, 9), (0x15, 0, 1, VRRP), (0x06, 0, 0, 128), (0x06, 0, 0, 0))
+# Another that skips the IP header, and accepts only the virtual router 0. Adverts would keep waking its reader.
+_ONLY_ROUTER_0 = ((0xB1, 0, 0, 0), (0x50, 0, 0, 1), (0x15, 0, 1, 0), (0x06, 0, 0, 65535), (0x06, 0, 0, 0))
 # Extra seconds to wait for an advert that was seen on the wire to pass the firewall.
 _GRACE = 0.1
 
@@ -51,9 +53,10 @@ def has_socket(table: str = "/proc/net/raw") -> bool:
 
 
 def connect(own: str, peer: str) -> socket.socket:
-    """Open a socket for VRRP packets between this node's address and a peer's. Raises OSError."""
+    """Open a socket for the health messages between this node's address and a peer's. Raises OSError."""
     channel = socket.socket(socket.AF_INET, socket.SOCK_RAW, VRRP)
     try:
+        _attach(channel, _ONLY_ROUTER_0)
         channel.bind((own, 0))
         channel.connect((peer, 0))
     except OSError:
@@ -65,11 +68,13 @@ def connect(own: str, peer: str) -> socket.socket:
 def packet_socket() -> socket.socket:
     """Open a packet socket that receives the first 128 bytes of each VRRP packet. Raises OSError."""
     channel = socket.socket(socket.AF_PACKET, socket.SOCK_DGRAM, socket.htons(_IPV4))
-    program = array.array("B", b"".join(struct.pack("HBBI", *step) for step in _ONLY_VRRP))
-    channel.setsockopt(
-        socket.SOL_SOCKET, _SO_ATTACH_FILTER, struct.pack("HL", len(_ONLY_VRRP), program.buffer_info()[0])
-    )
+    _attach(channel, _ONLY_VRRP)
     return channel
+
+
+def _attach(channel: socket.socket, steps: Sequence[Tuple[int, int, int, int]]) -> None:
+    program = array.array("B", b"".join(struct.pack("HBBI", *step) for step in steps))
+    channel.setsockopt(socket.SOL_SOCKET, _SO_ATTACH_FILTER, struct.pack("HL", len(steps), program.buffer_info()[0]))
 
 
 def record_advert(packet: bytes, senders: Dict[int, str]) -> None:

@@ -111,6 +111,7 @@ class Consumer:
         """Run the consumer's main loop until the process ends. Raises OSError, NetdevError and ConfigError."""
         self.open()
         crash.start_thread(AddressGuard(self._mover, self._check_links).run, lambda _: leave(1))
+        crash.start_thread(self._confirm_life, lambda _: leave(1))
         # On SIGHUP, execute the newly installed version of the program, which redoes any interrupted work.
         signal.signal(signal.SIGHUP, lambda *_: os.execv(PROGRAM, [PROGRAM, "vrrp"]))
         systemd.notify("READY=1")
@@ -125,6 +126,14 @@ class Consumer:
             self.step()
             self._repair_if_due()
             systemd.notify("WATCHDOG=1")
+
+    def _confirm_life(self) -> NoReturn:
+        while True:
+            try:
+                with contextlib.closing(VrrpHealthExchange(self._mover, self._mover.config())) as exchange:
+                    exchange.confirm_life()
+            except (ConfigError, OSError):
+                self._mover.clock.sleep(_REPAIR_EVERY)
 
     def _check_links(self, interfaces: List[Interface]) -> None:
         for worker in list(self._workers.values()):

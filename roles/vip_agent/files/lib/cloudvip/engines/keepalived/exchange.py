@@ -10,7 +10,7 @@ import errno
 import select
 import socket
 import threading
-from typing import Callable, Collection, Dict, Iterable, Iterator, List, Optional, Set, Tuple
+from typing import Callable, Collection, Dict, Iterable, Iterator, List, Optional, Sequence, Set, Tuple
 
 from cloudvip.base import crash
 from cloudvip.base.clock import Deadline
@@ -21,7 +21,6 @@ from cloudvip.base.generation import generation_of
 from cloudvip.base.process import leave
 from cloudvip.core.mover import Mover
 from cloudvip.engines.exchange import HealthExchange, HealthMessage, decode
-from cloudvip.engines.keepalived import ping
 from cloudvip.engines.keepalived.adverts import connect, has_socket
 from cloudvip.engines.keepalived.config import router_ids
 from cloudvip.engines.keepalived.fault import NEUTRAL
@@ -30,6 +29,8 @@ from cloudvip.engines.peers import peers
 
 # A request that ends with a token asks for a run of doctor.
 _REQUEST, _REPLY = b"\x30\x00cloudvip?", b"\x30\x00cloudvip!"
+# The consumer's answer to a request, before the groups that it has claimed. It needs no health service.
+_ALIVE = b"\x30\x00cloudvip."
 # Prefix of the track file whose number keepalived adds to an instance's priority, and the weight that makes this node
 # the last choice. The playbook assigns priorities from 40 to 240.
 _WEIGHT, _LAST_CHOICE = "unhealthy-", -201
@@ -57,7 +58,10 @@ def set_last_choice(mover: Mover, config: Config, groups: Collection[str]) -> No
 
 
 class VrrpHealthExchange(HealthExchange):
-    """Exchanges the nodes' health in VRRP packets that keepalived ignores."""
+    """Exchanges the nodes' health in VRRP packets that keepalived ignores.
+
+    claims: the claimed groups of each peer whose consumer has answered a request.
+    """
 
     def __init__(self, mover: Mover, config: Config) -> None:
         super().__init__(mover, config)
@@ -66,6 +70,7 @@ class VrrpHealthExchange(HealthExchange):
         self._received: Dict[str, Tuple[float, HealthMessage]] = {}
         self._lasting: Dict[str, object] = {}
         self._tokens: List[str] = []
+        self.claims: Dict[str, Sequence[str]] = {}
         self._health: Optional[HealthMessage] = None
         self._thread: Optional[threading.Thread] = None
 
@@ -139,12 +144,18 @@ class VrrpHealthExchange(HealthExchange):
                 found[name] = health.fitness_for(group, generation_of(self._config)) if health else Fitness((BARRED,))
                 if not awaited or is_enough(found[name]):
                     return found
-        # A try for a dead peer would give the group to a living one that is ruled out. Pings may be filtered, so they
-        # prove a death only if that other peer answers.
-        addresses = {name: address for address, name in peers(self._config).items()}
-        if not is_urgent and ping.answers_elsewhere(addresses[name] for name in found if found[name] is not SILENT):
-            return {n: f for n, f in found.items() if f is not SILENT or ping.answers_elsewhere([addresses[n]])}
+        # A try for a peer that is dead would give the group to a living one that is ruled out.
+        if not is_urgent and any(each is not SILENT and not each.has(BARRED) for each in found.values()):
+            return {name: each for name, each in found.items() if each is not SILENT or name in self.claims}
         return found
+
+    def confirm_life(self) -> None:
+        """Answer the peers' requests with _ALIVE for some seconds, if keepalived runs."""
+        if has_socket():
+            self._open()
+        for channel, message in self._receive(_REPLY_TIMEOUT):
+            if message == _REQUEST:
+                _send([channel], _ALIVE + " ".join(self._mover.state.claimed_groups()).encode("ascii"))
 
     def cached(self) -> Dict[str, HealthMessage]:
         """Return the latest health message of each peer, except for messages older than _SILENCE seconds."""
@@ -173,6 +184,8 @@ class VrrpHealthExchange(HealthExchange):
         """
         health = decode(message[len(_REPLY) :], self._config.groups) if message.startswith(_REPLY) else None
         name = self._channels.get(channel)
+        if name and message.startswith(_ALIVE):
+            self.claims[name] = message[len(_ALIVE) :].decode("ascii", "replace").split()
         if health and name:
             lasting = health.generation, health.pins, [move.key for move in health.moves]
             if not needs_repeat or self._lasting.get(name) == lasting:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Ping VIPs and peers. A cloud knows to which machine it delivers an address, but not whether that machine is alive."""
+"""Ping VIPs. A cloud knows to which machine it delivers an address, but not whether that machine is alive."""
 
 import contextlib
 import socket

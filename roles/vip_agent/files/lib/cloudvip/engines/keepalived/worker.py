@@ -77,7 +77,8 @@ class VrrpWorker(GroupWorker):
         with contextlib.suppress(ConfigError, OSError):
             config = self._mover.config()
             with contextlib.closing(VrrpHealthExchange(self._mover, config)) as exchange:
-                idle = {name for name, health in exchange.query().items() if self._name not in health.held}
+                claims = {name: health.held for name, health in exchange.query().items()}
+                idle = {name for name, held in {**claims, **exchange.claims}.items() if self._name not in held}
             return bool(idle) and idle.issuperset(peers(config).values())
         return False
 
