@@ -35,6 +35,7 @@ def printed(script):
 def test_a_health_message_includes_the_vip_list_only_for_a_peer_that_asks_or_has_an_outdated_configuration():
     script = """
 keepalived = socket.socket(socket.AF_INET, socket.SOCK_RAW, 112)
+stale.renew = current.renew = lambda message: message
 
 def until_heard(own, with_groups):
     while "n2" not in stale.cached() or bool(stale.cached()["n2"].groups) != with_groups:
@@ -45,8 +46,8 @@ def until_heard(own, with_groups):
 until_heard(new, False)
 until_heard(old, True)
 until_heard(new, False)
-threading.Thread(target=current.publish, args=(new, (), 3600), daemon=True).start()
-print(len(stale.query()["n2"].groups["main"]))
+# The answer does not depend on a further call of publish().
+print(len(exchange.VrrpHealthExchange(mover, configs[0]).query()["n2"].groups["main"]))
 """
 
     assert printed(script) == ["0", "200", "0", "200"]
@@ -56,9 +57,23 @@ def test_a_node_does_not_wait_for_a_peer_whose_keepalived_is_stopped():
     assert printed("print(stale.query())") == ["{}"]
 
 
+def test_the_consumer_tells_its_claims_without_a_health_service():
+    script = """
+keepalived = socket.socket(socket.AF_INET, socket.SOCK_RAW, 112)
+mover.state = SimpleNamespace(claimed_groups=lambda: ["main", "other"])
+threading.Thread(target=current.confirm_life, daemon=True).start()
+while not stale.claims:
+    found = stale.candidates("main", bool, is_urgent=True)
+print(*stale.claims["n2"], found["n2"] is exchange.SILENT)
+"""
+
+    assert printed(script) == ["main", "other", "True"]
+
+
 def test_a_peers_new_configuration_version_is_believed_only_after_two_consecutive_health_messages():
     script = """
 keepalived = socket.socket(socket.AF_INET, socket.SOCK_RAW, 112)
+stale.renew = lambda message: message
 stale.publish(old, (), 0)
 for number, message in enumerate((old, old, new, old, new, new)):
     current.publish(message, (), 0)
@@ -81,4 +96,4 @@ health = stale.cached()["n2"]
 print(*health.fitness["main"].flaws, health.answered, open("/proc/net/raw").read().count(":0070 "))
 """
 
-    assert printed(script) == ["unfit", "None", "0"]
+    assert printed(script) == ["barred", "unfit", "None", "0"]
