@@ -125,6 +125,6 @@ class Attempt:
     def _refusable(self, *groups: str) -> Iterator[None]:
         try:
             yield
-        except (BusyError, MoveError, ProcessError) as error:
+        except (BusyError, MoveError, ProcessError, OSError) as error:
             for group in groups:
                 self._fail(group, str(error))
