@@ -8,6 +8,7 @@ from types import SimpleNamespace
 
 from cloudvip.core.config_file import parse
 from cloudvip.core.mover import Mover
+from cloudvip.core.record import RECORD, RecordFile
 from cloudvip.engines.exchange import decode
 from cloudvip.engines.registry import ENGINES
 from cloudvip.policy import examiner, health
@@ -69,7 +70,11 @@ class Cluster:
         threading, jitter = SimpleNamespace(Condition=lambda: Condition(simulation)), random.Random(0)
         serving = doctor.links.examine, self.machinery.examine
         steps = *serving, vars(doctor)["_checks"], vars(doctor)["_cloud"], doctor.claims.examine
-        decoded = {}
+        decoded, read = {}, RecordFile.read
+
+        def read_once(file):
+            name, state = RECORD + vars(file)["_group"], vars(file)["_state"]
+            return state.cached(name, read, file) if state.read(name) else read(file)
 
         def decode_once(message, groups):
             # Most messages repeat the previous one.
@@ -101,6 +106,7 @@ class Cluster:
             "core.node.State": lambda *_, **__: current().durable,
             "engines.services.threading": threading,
             "engines.worker.threading": threading,
+            "core.record.RecordFile.read": read_once,
             "engines.keepalived.exchange.decode": decode_once,
             "engines.pacemaker.exchange.decode": decode_once,
             "policy.health.Upkeep": lambda *_: SimpleNamespace(step=lambda *_: None),

@@ -2,7 +2,7 @@
 
 import errno
 import os
-import shutil
+from pathlib import Path
 from types import SimpleNamespace
 
 from cloudvip.base.state import BusyError, State
@@ -22,23 +22,25 @@ class SimulatedState(State):
         self._simulation, self._on_write = simulation, on_write
         self._cache, self._owners, self._marks, self.events = {}, {}, {}, []
 
-    def _cached(self, key, function, *arguments):
-        if key not in self._cache:
-            self._cache[key] = function(*arguments)
-        return self._cache[key]
+    def cached(self, name, function, *arguments):
+        """Return the result of a function that depends only on one file, or with the name "" on which files exist."""
+        results = self._cache.setdefault(name, {})
+        if function not in results:
+            results[function] = function(*arguments)
+        return results[function]
 
     def read(self, name):
-        found = self._cached(name, super().read, name)
+        found = self.cached(name, State.read, self, name)
         return found and dict(found)
 
     def has_claim(self, group):
-        return self._cached((group,), super().has_claim, group)
+        return self.cached("claimed-" + group, State.has_claim, self, group)
 
     def claim(self, group):
-        return self._cached((group, "claim"), super().claim, group)
+        return self.cached("claimed-" + group, State.claim, self, group)
 
-    def claimed_groups(self):
-        return list(self._cached((), super().claimed_groups))
+    def names(self):
+        return self.cached("", State.names, self)
 
     def write(self, name, data):
         super().write(name, data)
@@ -49,12 +51,13 @@ class SimulatedState(State):
         self.changed(name)
 
     def remove(self, name):
-        if self._cached((name, "exists"), lambda: os.path.exists(self.path(name))):
+        if name in self.names():
             super().remove(name)
             self.changed(name)
 
     def changed(self, name):
-        self._cache.clear()
+        for each in (name, ""):
+            self._cache.pop(each, None)
         self._on_write(name)
 
     def spool(self, folder, _name, data):
@@ -82,9 +85,10 @@ class SimulatedState(State):
                 stream.write(text)
             self.changed(name)
 
-    def wipe(self):
+    def wipe(self, prefix=""):
         for directory in (self._directory, self.spare):
-            shutil.rmtree(directory, ignore_errors=True)
+            for path in Path(directory).glob(prefix + "*"):
+                path.unlink()
         self._cache.clear()
 
 

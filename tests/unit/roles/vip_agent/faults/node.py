@@ -67,9 +67,8 @@ class Node(Log):
         self.is_on, self.sockets, self.selecting = False, [], []
         self.addresses = {name: set() for name in ("lo", *self.interfaces)}
         self._expiries = {}
-        # As after a soft reboot.
-        if not self.has(KEEPS_RUN):
-            self.state.wipe()
+        # A soft reboot keeps /run, except for the claims, which end with the engine.
+        self.state.wipe("claimed-" if self.has(KEEPS_RUN) else "")
         units = [Unit(name, ready_after=1) for name in self.cluster.case.served]
         self.systemd = Systemd(self._simulation, self.name, units, None)
         self.systemd.on_change = self.cluster.observe
