@@ -101,7 +101,8 @@ def _has_died_in_a_split(cluster):
 
 
 def _lacks_heartbeat(cluster, node, group):
-    return not node.has_link(FIRST) and any(vip.interface == FIRST for vip in cluster.case.groups[group])
+    vips = (vip for vip in cluster.case.groups[group] if not cluster.has_had(node, 0, [DELETED], vip.address))
+    return not node.has_link(FIRST) and any(vip.interface == FIRST for vip in vips)
 
 
 def _usable(cluster):
@@ -193,7 +194,12 @@ def _calm(cluster, began):
         recent = [(at, name) for at, name in turns if at > began]
         # A node that has lost its record cannot know in an outage of the API that it serves.
         has_forgotten = all(_has_defect(cluster, cluster.nodes, 0, kinds) for kinds in ([cases.DAMAGED], OF_API))
-        costly = [(at, name) for at, name in recent if _was_served(cluster, group, at) and not has_forgotten]
+        # Giving way has a budget of its own, and each attempt may begin another round of turns.
+        gives_way = any(
+            _has_defect(cluster, cluster.nodes, began, [cases.FINDING], each) for each in ("routing", "port")
+        )
+        is_exempt = has_forgotten or (gives_way and _has_defect(cluster, cluster.nodes, began, OF_API))
+        costly = [(at, name) for at, name in recent if _was_served(cluster, group, at) and not is_exempt]
         names = [name for _at, name in costly]
         is_rushed = len(recent) > 2 * len(cluster.nodes) + (cluster.simulation.now - began) / _PACE
         if is_rushed or len(set(names[:-1])) < len(names[:-1]):

@@ -142,6 +142,15 @@ def test_a_silent_node_that_serves_nothing_hands_the_group_back_within_seconds(e
 
 
 @engines
+def test_a_holder_that_has_restarted_gets_its_vips_confirmed_by_a_slow_api(engine, monkeypatch, tmp_path):
+    faults = Fault(cases.API_SLOW, ALL[:2], START, END), Fault(cases.CHECK, ALL[:2], START + 1, START + 30)
+    history = play(Case(ALL[:2], ONE, faults), engine, monkeypatch, tmp_path).simulation.history
+
+    reports = [text for at, _node, text in history if at < LATER and " main success" in text]
+    assert (any("pending" in text for text in reports), "pending" in reports[-1]) == (True, False)
+
+
+@engines
 def test_a_silent_peer_with_the_same_defect_gets_one_try(engine, monkeypatch, tmp_path):
     shared = Fault(cases.NO_CARRIER, ALL[:2], START, LATER, "eth1")
     case = Case(ALL[:2], SEVERAL, (shared,), defects=(defect(cases.NO_HEALTH, ALL[:2]),))

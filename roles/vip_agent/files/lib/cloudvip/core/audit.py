@@ -200,7 +200,9 @@ class _RepairingAudit:
         if vips:
             # A pending VIP's error has been logged before.
             work.fields.update({} if lost else {"first_error": ""})
-            tried = reconcile(mover, config, self._name, vips, mover.netdev.read(), work._replace(patience=LONG_CALL))
+            tried = reconcile(
+                mover, config, self._name, vips, mover.netdev.read(), work._replace(patience=LONG_CALL, is_retry=True)
+            )
             # A cancelled call says nothing about its VIP.
             if any(tried.values()) and work.abort_reason():
                 return Group(claim.group, claim.revision, claim.vips), results

@@ -34,6 +34,7 @@ class Work(NamedTuple):
     abort_reason: Callable[[], str]
     fields: Dict[str, Any]
     patience: float = PATIENCE
+    is_retry: bool = False
 
 
 def reconcile(
@@ -48,7 +49,7 @@ def reconcile(
     # A VIP without a link stays where it is in the cloud, where its last holder may still forward.
     asked = [vip for vip in vips if vip.address not in faults]
     is_delivered = set(record.delivered).issuperset(vip.address for vip in asked)
-    patience = config.pace("claim_timeout", _SHORT_PATIENCE if is_delivered else work.patience)
+    patience = config.pace("claim_timeout", _SHORT_PATIENCE if is_delivered and not work.is_retry else work.patience)
     crashes: List[str] = []
 
     def assign() -> None:
