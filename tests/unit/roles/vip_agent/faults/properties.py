@@ -121,6 +121,11 @@ def _has_defect(cluster, nodes, since, kinds, subject=None):
     return any(cluster.has_had(node, since, kinds, subject) for node in nodes)
 
 
+def _has_forgotten(cluster):
+    """Return whether a node may have lost its record, and so cannot know in an outage of the API that it serves."""
+    return all(_has_defect(cluster, cluster.nodes, 0, kinds) for kinds in ([cases.DAMAGED], OF_API))
+
+
 class _NoVeto:
     """If a group serves nothing, and a node could serve any of it, it is served within a minute for each failed turn.
 
@@ -158,7 +163,9 @@ def _is_misled(cluster, node, vip):
 
 def _could_serve(cluster, node, vip):
     is_addable = vip.address in node.addresses[vip.interface] or not node.has(NO_ADDRESS, subject=vip.address)
-    return node.has_link(vip.interface) and is_addable and cluster.network.can_deliver(vip, node)
+    # Only a read shows that a deleted VIP exists again.
+    is_unseen = node.has(cases.API_SLOW) and cluster.has_had(node, 0, [DELETED], vip.address)
+    return not is_unseen and node.has_link(vip.interface) and is_addable and cluster.network.can_deliver(vip, node)
 
 
 def _cannot_know(cluster, node, vip):
@@ -173,7 +180,7 @@ def _cannot_know(cluster, node, vip):
 
 def _served(cluster, began):
     """The holder serves every VIP that it can, and no usable node could serve those and more."""
-    if _may_be_held_down(cluster):
+    if _may_be_held_down(cluster) or _has_forgotten(cluster):
         return
     for group, vips in cluster.case.groups.items():
         holders = [node for node in cluster.holders(group) if node.has_link(FIRST)]
@@ -192,13 +199,11 @@ def _calm(cluster, began):
     """Each node gets at most one turn, and the group rests. Only while nothing is served do the turns go on, slowly."""
     for group, turns in cluster.turns.items() if not _is_split(cluster) else ():
         recent = [(at, name) for at, name in turns if at > began]
-        # A node that has lost its record cannot know in an outage of the API that it serves.
-        has_forgotten = all(_has_defect(cluster, cluster.nodes, 0, kinds) for kinds in ([cases.DAMAGED], OF_API))
         # Giving way has a budget of its own, and each attempt may begin another round of turns.
         gives_way = any(
             _has_defect(cluster, cluster.nodes, began, [cases.FINDING], each) for each in ("routing", "port")
         )
-        is_exempt = has_forgotten or (gives_way and _has_defect(cluster, cluster.nodes, began, OF_API))
+        is_exempt = _has_forgotten(cluster) or (gives_way and _has_defect(cluster, cluster.nodes, began, OF_API))
         costly = [(at, name) for at, name in recent if _was_served(cluster, group, at) and not is_exempt]
         names = [name for _at, name in costly]
         is_rushed = len(recent) > 2 * len(cluster.nodes) + (cluster.simulation.now - began) / _PACE

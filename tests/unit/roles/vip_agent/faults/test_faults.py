@@ -77,6 +77,15 @@ SECOND_DEFECTS = {
             Fault(cases.REFUSED, ("n3",), START, END + 20, vip(1).address, 400),
         ),
     ),
+    "both-reboot-and-the-former-holder-lacks-the-api": Case(
+        ALL[:2],
+        ONE,
+        (
+            Fault(cases.API_DOWN, ("n1",), START, END),
+            Fault(cases.DEAD, ("n1",), START + 3, START + 13),
+            Fault(cases.DEAD, ("n2",), START + 12, START + 16),
+        ),
+    ),
     "a-slow-api": Case(ALL[:2], ONE, (Fault(cases.API_SLOW, ALL[:2], START, END), POWER_CUT)),
 }
 engines = pytest.mark.parametrize("engine", [Keepalived, Pacemaker], ids=lambda engine: engine.name)

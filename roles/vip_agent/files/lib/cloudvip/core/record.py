@@ -13,12 +13,12 @@ RECORD = "record-"
 # A monotonic time before any boot.
 NEVER = -1e9
 # How many of the first fields of a Record survive a reboot.
-_DURABLE_FIELDS = 6
+_DURABLE_FIELDS = 7
 _MAX_TEXT = 600
 
 
 class Record(NamedTuple):
-    """One group's record. The times are monotonic, except for `tried_at` and `delivered_at`."""
+    """One group's record. The times are monotonic, except for those of the claim and the deliveries."""
 
     # The latest claim: its date, why it has failed, and whether only because the API was down.
     tried_at: float = 0.0
@@ -30,6 +30,9 @@ class Record(NamedTuple):
     delivered: Sequence[str] = []
     # The addresses that a peer has claimed after this node, as on the other side of a split.
     taken: Sequence[str] = []
+    # The peers' deliveries that came before this node's, and the latest one of each peer that it knows.
+    supersedes: Sequence[float] = []
+    known: Mapping[str, float] = {}
     # The causes of Claim.failed(). They outlast the release, so that a defect of all nodes gives each only one turn.
     failed: Mapping[str, str] = {}
     # When the holder asks its peers again, and Fitness.last_turn.
@@ -132,7 +135,8 @@ class RecordFile:
         if addresses:
             before = self.read()
             taken, delivered = sorted(set(before.taken) - addresses), sorted(addresses.union(before.delivered))
-            self.change(delivered=delivered, taken=taken, delivered_at=self._clock.now())
+            earlier = sorted(filter(None, before.known.values()))
+            self.change(delivered=delivered, taken=taken, delivered_at=self._clock.now(), supersedes=earlier)
 
     def forget_delivery(self, addresses: Iterable[str], by_peer: bool = False) -> None:
         """Record that another machine may have got these addresses. by_peer: a peer has said so."""

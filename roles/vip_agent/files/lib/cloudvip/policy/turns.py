@@ -2,7 +2,7 @@
 """Compare what this node remembers of its last turn with the peers' turns, and with the API."""
 
 import threading
-from typing import Dict, Iterable, Mapping, Optional, Set
+from typing import Iterable, Mapping, Optional
 
 from cloudvip.base import crash
 from cloudvip.base.clock import Deadline
@@ -23,31 +23,25 @@ class TurnReview:
         self._mover, self._config = mover, config
         self._thread: Optional[threading.Thread] = None
         self._pause = Deadline(mover.clock, 0.0)
-        # By group: each node's latest known delivery, and those that came before this node's.
-        self._known: Dict[str, Dict[str, float]] = {name: {} for name in config.groups}
-        self._earlier: Dict[str, Set[float]] = {name: set() for name in config.groups}
 
     def deliveries(self, own: HealthMessage, others: Mapping[str, HealthMessage]) -> HealthMessage:
         """Forget the deliveries that a peer's supersede, and return the message with the remaining ones."""
         delivered_at, supersedes = {}, {}
-        for name, known in self._known.items():
+        for name in self._config.groups:
             file, claim = self._mover.record(name), self._mover.state.held(name)
             record = file.read()
-            at, delivered = record.delivered_at, set(record.delivered)
-            if at != known.get("", at):
-                self._earlier[name] = set(known.values())
-            known[""] = at
-            is_confirmed = bool(claim and delivered.difference(claim.pending))
+            delivered, known, earlier = set(record.delivered), dict(record.known), set(record.supersedes)
             for node, peer in others.items():
                 known[node] = peer.delivered_at.get(name, 0.0)
-                if at in peer.supersedes.get(name, ()) and name in peer.fitness:
+                if record.delivered_at in peer.supersedes.get(name, ()) and name in peer.fitness:
                     file.forget_delivery(delivered.difference(peer.fitness[name].failed), by_peer=True)
-                elif is_confirmed and name not in peer.held:
-                    self._earlier[name].add(known[node])
-            earlier = sorted(each for node, each in known.items() if node and each and each in self._earlier[name])
+                elif known[node] and claim and delivered.difference(claim.pending) and name not in peer.held:
+                    earlier.add(known[node])
+            if (known, earlier) != (record.known, set(record.supersedes)):
+                file.change(known=known, supersedes=sorted(earlier))
             if delivered and file.read().delivered:
-                delivered_at[name] = at
-                supersedes.update({name: earlier} if earlier else {})
+                delivered_at[name], current = record.delivered_at, sorted(earlier.intersection(known.values()))
+                supersedes.update({name: current} if current else {})
         return own._replace(delivered_at=delivered_at, supersedes=supersedes)
 
     def step(self, own: HealthMessage, others: Mapping[str, HealthMessage]) -> None:
