@@ -152,12 +152,12 @@ class AttributeHealthExchange(HealthExchange):
         found = {
             n: received[n].fitness_for(group, known) if n in received else SILENT for n in peers(self._config).values()
         }
-        if is_urgent and any(is_enough(found[node]) for node in received if node in found):
+        if is_urgent and any(each is not SILENT and not each.flaws and is_enough(each) for each in found.values()):
             return found
         status = crm_mon.query(_QUICK_TIMEOUT) if is_urgent else crm_mon.query()
-        # A failure bars a node only for seconds.
-        obstacles = ((node, each) for node in found for each in crm_mon.find_obstacles(status, node) if each.kind)
-        barred = {node for node, each in obstacles if not each.groups or group in each.groups}
+        obstacles = ((node, each) for node in found for each in crm_mon.find_obstacles(status, node))
+        # A failure, which has no kind, bars a node only for a while. Only a group that serves nothing will ask again.
+        barred = {n for n, each in obstacles if (each.kind or is_urgent) and group in (each.groups or [group])}
         return {node: fitness for node, fitness in found.items() if node not in barred}
 
     def starts(self, node: str, group: str) -> bool:
