@@ -4,7 +4,7 @@
 import pytest
 from cloudvip.base.state import State
 from cloudvip.core.evidence import persist_evidence
-from cloudvip.core.record import Record, RecordFile
+from cloudvip.core.record import GroupRecord, RecordFile
 
 from tests.unit.roles.vip_agent.fakes import FakeClock
 
@@ -21,7 +21,7 @@ OF_0_8_IN_RUN = {
     "released-main": {"at": 1010.0},
     "yielded-main": {"at": 1020.0, "split": {"n2": 1}},
 }
-LASTING = Record(900.5, "400 LimitExceeded", False, 800.5, [A], [B])
+LASTING = GroupRecord(900.5, "400 LimitExceeded", False, 800.5, [A], [B])
 
 
 @pytest.fixture
@@ -72,4 +72,4 @@ def test_a_damaged_field_costs_only_itself(record):
     file, state = record("first")
     state.write("record-main", {"delivered": [A], "failed": 7, "ask_at": "soon", "unknown": 1})
 
-    assert file.read() == Record(delivered=[A])
+    assert file.read() == GroupRecord(delivered=[A])

@@ -12,12 +12,12 @@ from cloudvip.core.events import QUEUE
 RECORD = "record-"
 # A monotonic time before any boot.
 NEVER = -1e9
-# How many of the first fields of a Record survive a reboot.
+# How many of the first fields of a GroupRecord survive a reboot.
 _DURABLE_FIELDS = 7
 _MAX_TEXT = 600
 
 
-class Record(NamedTuple):
+class GroupRecord(NamedTuple):
     """One group's record. The times are monotonic, except for those of the claim and the deliveries."""
 
     # The latest claim: its date, why it has failed, and whether only because the API was down.
@@ -68,7 +68,7 @@ class Record(NamedTuple):
         return SPLIT_HOLD_DOWN - age if 0 <= age < SPLIT_HOLD_DOWN else 0.0
 
 
-_DEFAULTS = tuple(Record()._asdict().items())
+_DEFAULTS = tuple(GroupRecord()._asdict().items())
 
 
 def _with_causes(failed: Mapping[str, str], *causes: Cause) -> Set[str]:
@@ -76,7 +76,7 @@ def _with_causes(failed: Mapping[str, str], *causes: Cause) -> Set[str]:
 
 
 class RecordFile:
-    """Reads and changes a group's Record. The history service copies it to the disk, which may be slow or broken.
+    """Reads and changes a group's GroupRecord. The history service copies it to the disk, which may be slow or broken.
 
     Write errors are ignored, and writers take no lock, because neither a full disk nor a frozen process may prevent a
     failover. Two changes at the same moment lose one of them.
@@ -85,12 +85,14 @@ class RecordFile:
     def __init__(self, state: State, durable: State, clock: Clock, group: str) -> None:
         self._state, self._durable, self._clock, self._group = state, durable, clock, group
 
-    def read(self) -> Record:
+    def read(self) -> GroupRecord:
         stored = self._state.read(RECORD + self._group)
         if stored is None:
             on_disk = self._durable.read(RECORD + self._group)
             stored = lasting(on_disk) if on_disk else self._of_separate_files()
-        return Record(*(stored[name] if _fits(stored.get(name), default) else default for name, default in _DEFAULTS))
+        return GroupRecord(
+            *(stored[name] if _fits(stored.get(name), default) else default for name, default in _DEFAULTS)
+        )
 
     def _of_separate_files(self) -> Dict[str, Any]:
         """Read the files of release 0.8.0 and earlier ones."""
@@ -152,5 +154,5 @@ def _fits(value: object, default: object) -> bool:
 
 
 def lasting(fields: Mapping[str, Any]) -> Dict[str, Any]:
-    """Return the fields of a stored Record that survive a reboot."""
-    return {name: fields[name] for name in Record._fields[:_DURABLE_FIELDS] if name in fields}
+    """Return the fields of a stored GroupRecord that survive a reboot."""
+    return {name: fields[name] for name in GroupRecord._fields[:_DURABLE_FIELDS] if name in fields}
