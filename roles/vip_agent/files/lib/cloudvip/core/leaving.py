@@ -21,7 +21,7 @@ _RESET_SECONDS = 10.0
 def why_to_give_up(
     node: LocalNode, claim: Claim, interfaces: Sequence[Interface], known: Set[str], is_claim: bool = False
 ) -> str:
-    """Return why the engine has to choose another node; empty if the group stays. known: see GroupRecord.known_failed().
+    """Return why the engine has to choose another node; else empty. known: see GroupRecord.known_failed().
 
     The peers are asked when a VIP has just failed, and by each monitor while nothing is served. A silent one gets a try
     for each new failure and after each TURN. While a part is served, asking again would interrupt that part again, so

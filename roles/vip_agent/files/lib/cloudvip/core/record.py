@@ -76,7 +76,7 @@ def _with_causes(failed: Mapping[str, str], *causes: Cause) -> Set[str]:
 
 
 class RecordFile:
-    """Reads and changes a group's GroupRecord. The history service copies it to the disk, which may be slow or broken.
+    """Reads and changes a GroupRecord. The history service copies it to the disk, which may be slow or broken.
 
     Write errors are ignored, and writers take no lock, because neither a full disk nor a frozen process may prevent a
     failover. Two changes at the same moment lose one of them.
