@@ -75,6 +75,14 @@ def test_a_track_file_changes_without_free_space(run):
     assert (run.path / "weight-main.json").read_text() == "0\n"
 
 
+def test_a_user_without_permission_gets_the_error_and_no_spare_directory(run):
+    run.error = errno.EACCES
+
+    with pytest.raises(PermissionError):
+        run.state.write("token", {})
+    assert not os.path.exists(run.state.spare)
+
+
 def test_a_spare_directory_of_another_user_is_neither_read_nor_written(run, monkeypatch):
     State(run.state.spare).write("claimed-main", {"number": 1})
     monkeypatch.setattr(os, "geteuid", lambda: os.getuid() + 1)

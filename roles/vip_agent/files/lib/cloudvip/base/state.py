@@ -2,6 +2,7 @@
 """The runtime state in /run/cloudvip: small JSON files that only root can read, each replaced atomically."""
 
 import contextlib
+import errno
 import fcntl
 import json
 import os
@@ -103,6 +104,9 @@ class State:
 
     def _spare_path(self, file: str, error: OSError) -> str:
         """Return a file's path in the spare directory. Raises `error` if there is none."""
+        if error.errno == errno.EACCES:
+            # Another user than root would take the directory's name.
+            raise error
         with contextlib.suppress(OSError):
             os.mkdir(self.spare, 0o700)
         if not self._has_spare():
