@@ -63,4 +63,5 @@ def _ask(node: LocalNode, claim: Claim, own: Fitness, is_urgent: bool) -> Option
 
 
 def _may_be_reset(node: LocalNode) -> bool:
-    return 0 <= node.clock.monotonic() - (node.state.read(MTU_SET) or {}).get("at", NEVER) < _RESET_SECONDS
+    changed_at: float = (node.state.read(MTU_SET) or {}).get("at", NEVER)
+    return 0 <= node.clock.monotonic() - changed_at < _RESET_SECONDS
