@@ -22,6 +22,8 @@ _DETECTION = 10.0
 # has returned, or a partition has begun or ended, because an outage may then start with a delay.
 _STEADY, _STEADY_AFTER_ELECTION = 2.0, 6.0
 _POLL_SECONDS = 0.5
+# Seconds: the default `start_period` of a service's check, and the time within which the check passes after a crash.
+_START_PERIOD, _FIRST_CHECK = 60.0, 20.0
 
 
 def owed_vips(model: Model, vips: Sequence[str]) -> Sequence[str]:
@@ -50,13 +52,19 @@ def unserved(
             yield f"clients reach {node}, where the proxy or the service is down"
 
 
-def wait_for_service(step: Step, since: int, look: Callable[[], list[str]], clock: Clock) -> tuple[float, list[str]]:
+def wait_for_service(
+    step: Step, since: int, look: Callable[[], list[str]], clock: Clock, crashed_at: int | None = None
+) -> tuple[float, list[str]]:
     """Poll `look`, which returns the current problems, until it has returned none for a few seconds or time runs out.
 
     Return the seconds from `since` (monotonic ns) to the last problem, and the problems that outlasted the time limit.
+    crashed_at: when the service has last crashed.
     """
     is_noticed_late = step.action in ("stop proxy", "break service", "cut uplink", "fail over")
     limit = _PACING + _PROFILE + (_DETECTION if is_noticed_late else 0)
+    if step.action == "break service" and crashed_at is not None and since - crashed_at < _FIRST_CHECK * NS_PER_S:
+        # A restarted service that breaks before it has passed its check looks like one that is slow to start.
+        limit += _START_PERIOD
     steady = _STEADY_AFTER_ELECTION if step.action in ("revive", "partition", "reconnect") else _STEADY
     last = (clock.now() - since) / NS_PER_S
     if last > limit:

@@ -72,6 +72,7 @@ class Player:
         self._names = NODES
         self._targets: list[Target] = []
         self._ids: dict[str, str] = {}
+        self._crashed_at: int | None = None
 
     def play(self, episodes: Iterable[Episode], *, keep_going: bool = False) -> Iterator[Result]:
         """Yield each step's result. Raises LabError if the cluster is unhealthy at the start or after a restart.
@@ -130,6 +131,8 @@ class Player:
         self._pair.perform(step, self._names[step.node])
         if self._model.connected and not was_connected:
             self._pair.wait_for_members()
+        if step.action == "crash service":
+            self._crashed_at = self._clock.now()
         if step.action == "add VIP":
             self._find_vips()
 
@@ -188,7 +191,9 @@ class Player:
                 samples = {t: [s for s in probe.samples(t, end - NS_PER_S) if s.sent <= end] for t in probe.targets}
                 return list(oracle.unserved(samples, self._pair.runs_programs, barred))
 
-            result.seconds, result.problems = oracle.wait_for_service(result.step, since, look, self._clock)
+            result.seconds, result.problems = oracle.wait_for_service(
+                result.step, since, look, self._clock, self._crashed_at
+            )
         is_stale_return = result.step.action == "revive" and result.node in barred and not self._model.partitioned
         if is_stale_return and any(result.node in probe.measure(target).hosts for target in probe.targets):
             result.problems.append(f"{result.node} is out of date, and has taken a VIP from a live holder")

@@ -199,6 +199,17 @@ def test_a_campaign_step_tolerates_an_outage_for_the_failure_detection_time_plus
     assert oracle.wait_for_service(Step(action), 0, look, clock) == ((end, []) if passes else (62.5, ["down"]))
 
 
+@pytest.mark.parametrize(
+    ("action", "seconds_since_crash", "limit"), [("break service", 2, 132), ("break service", 30, 72), ("kill", 2, 62)]
+)
+def test_a_service_that_breaks_right_after_a_crash_also_gets_its_start_period(action, seconds_since_crash, limit):
+    result = oracle.wait_for_service(
+        Step(action), 0, lambda: ["down"], World(now_ns=0), -seconds_since_crash * NS_PER_S
+    )
+
+    assert result == (limit + 0.5, ["down"])
+
+
 @pytest.mark.parametrize("engine", ["keepalived", "pacemaker"])
 def test_a_campaign_of_25_steps_asks_for_the_verdict_of_a_healthy_cluster_at_least_twice(engine):
     for seed in range(100):
