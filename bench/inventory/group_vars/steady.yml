@@ -1,6 +1,7 @@
 ---
 cloudvip_engine: pacemaker
 cloudvip_cloud: oci
+cloudvip_forwarding: routed
 cloudvip_profile: balanced
 cloudvip_vips:
   - {name: a1, address: 10.20.1.101, prefix: 24}

@@ -1,6 +1,7 @@
 ---
 cloudvip_engine: pacemaker
 cloudvip_cloud: oci
+cloudvip_forwarding: routed
 # The lab's network loses no packets. Across real availability domains, keep the default.
 cloudvip_profile: fast
 # The rules that the lab's route tables have for each VIP. A teardown deletes only those that the inventory lists.

@@ -33,11 +33,13 @@ cloudvip_profile: balanced
 # serves VIPs, not for one that writes to a shared disk: that needs `oci` (docs/fencing.md).
 cloudvip_fencing: none
 
+# The nodes are routers: they forward IPv4 between the interfaces that have VIPs. For a proxy or a
+# server, which has to keep its subnets apart, write `none`, and delete `networks`, `snat` and `isolated` below.
+cloudvip_forwarding: routed
+
 # The VIPs. Each is an unused address in a subnet in which every node has a VNIC; the prefix is that
 # of the subnet. The playbook finds interfaces and OCIDs itself. To add a VIP, add it here and run
 # the playbook again: the others lose no packet.
-# Nodes with VIPs of one group in several subnets become routers: they forward packets. Give servers
-# a group for each subnet.
 # The routers' interfaces need security rules for each port that is to pass: for the vendor's network in the transit subnet,
 # and for the customers in each POD. The run prints those that it misses. See docs/security-rules.md.
 cloudvip_vips:

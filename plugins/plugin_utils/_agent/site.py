@@ -29,7 +29,6 @@ _READERS: Mapping[str, Callable[[Mapping[str, Any], str], object]] = {
     "fence_device": lambda values, node: (
         {"agent": agent} if (agent := values.get("fence_agents", {}).get(node)) else None
     ),
-    "forwarding": lambda values, _node: "auto" if values.get("forwarding") == "kept" else values.get("forwarding"),
 }
 # The model's keys that `site` stores unchanged.
 _STORED = ("cluster", *_GUARDED, "node_ids", "packages", "cloud_settings", "electors", "fence_agents", "instances")

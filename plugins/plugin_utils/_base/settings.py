@@ -107,9 +107,9 @@ class Settings:
     forwarding: str = setting(
         "auto",
         "The traffic that the firewall of routers forwards. V(routed) is IPv4 between the routed interfaces, and "
-        "V(all) is everything that a node forwards. V(auto) keeps the current mode, which is V(all) if version "
-        "0.2.0 or an earlier one has set the routers up, and gives new routers V(routed). With V(none), the nodes do "
-        "not become routers, even if a group has VIPs in several subnets.",
+        "V(all) is everything that a node forwards. With V(none), the nodes do not become routers. V(auto) is "
+        "V(routed) for a cluster with PODs, or with a VIP that has routes, networks, snat or isolated. It is refused "
+        "if only a group's VIPs in several subnets suggest routers, or if the routers forward everything now.",
         choices=("auto", "routed", "all", "none"),
     )
     pods: object = setting(

@@ -12,6 +12,7 @@ from itertools import pairwise
 from .._base.problems import Problems
 from .._base.settings import Settings
 from .._base.types import Model, ModelRouting, ModelSubnet
+from .._base.values import one_of
 from .addresses import Network
 from .ports import Port
 from .vips import VipEntry
@@ -61,7 +62,7 @@ def routing_of(
 
 
 def forwarding_of(settings: Settings) -> str:
-    """Return the forwarding mode. `auto` becomes `kept` for existing routers that forward everything, else `routed`."""
+    """Return the forwarding mode. `auto` becomes `all` for existing routers that forward everything, else `routed`."""
     if settings.forwarding != "auto":
         return settings.forwarding
     sites = [fact.get("site") or {} for fact in (settings.facts or {}).values() if fact and fact.get("vips")]
@@ -69,7 +70,35 @@ def forwarding_of(settings: Settings) -> str:
     forwards_everything = any(
         site.get("forwarding", "all" if site.get("router", True) else "routed") in ("all", "kept") for site in sites
     )
-    return "kept" if forwards_everything else "routed"
+    return "all" if forwards_everything else "routed"
+
+
+def unnamed_forwarding(model: Model, settings: Settings) -> list[str]:
+    """Return the refusal of a cluster whose nodes would forward packets that the inventory does not ask them to.
+
+    `build` accepts such an inventory, so that the cluster can still be examined and torn down.
+    """
+    if not model["router"] or one_of(settings.forwarding, ("routed", "all", "none")):
+        return []
+    vips = [*(vip for group in model["groups"] for vip in group["vips"]), *model.get("unattached", ())]
+    has_pods = any(vip["subnet_id"] for vip in vips if vip["state"] == "present")
+    is_declared = has_pods or model["has_routes"] or bool(model.get("routing", {}).get("subnets"))
+    if is_declared and model["forwarding"] == "routed":
+        return []
+    sites = [fact.get("site") or {} for fact in (settings.facts or {}).values() if fact and fact.get("vips")]
+    if is_declared:
+        reason = "their firewall forwards everything now, also to VPNs and containers"
+        narrower = "To forward only IPv4 between the interfaces with VIPs, write `cloudvip_forwarding: routed`"
+    else:
+        reason = f"group {model['routed_groups'][0]} has VIPs in several subnets"
+        reason += ", between which the nodes forward now" * any(site.get("router", True) for site in sites)
+        narrower = "For a proxy or a server, which keeps its subnets apart, write `cloudvip_forwarding: none`"
+    routers = "routers that go on forwarding everything" if model["forwarding"] == "all" else "routers"
+    return [
+        f"cloudvip_forwarding is auto or not set: expected what the nodes of cluster {model['cluster']} are to "
+        f"forward, as {reason}. {narrower}. For {routers}, write `cloudvip_forwarding: {model['forwarding']}`. "
+        "See docs/routers.md#what-the-firewall-forwards"
+    ]
 
 
 def _refuse_routing(vips: Sequence[VipEntry], settings: Settings, problems: Problems) -> None:

@@ -17,6 +17,7 @@ from .._engines import ENGINES, engine_name, engine_named
 from .._inventory import clusters, conflicts, inputs, review
 from .._inventory.role_inputs import role_input_problems
 from .._model import absence
+from .._model.routing import unnamed_forwarding
 
 Result = dict[str, Any]
 
@@ -93,16 +94,19 @@ class ClusterInputs:
         return review.review(self._task.variable("node_vips"), settings)
 
     def build(self, predicted: bool) -> tuple[Result, list[str]]:
-        """Return the `model` with its `site_changes`, and the validation errors.
+        """Return the `model` with its `site_changes` and `omissions`, and the validation errors.
 
         With `predicted`, assume the interfaces of new PODs that are not attached yet.
         """
         remembered = (self._task.variable(_COMPARED) or {}).get("remembered", {})
         facts = inputs.facts_of(self.nodes, self._task.hostvars, remembered)
-        reviewed = self._review(self.settings(facts=facts, predicted=predicted))
+        settings = self.settings(facts=facts, predicted=predicted)
+        reviewed = self._review(settings)
         if reviewed["problems"]:
             return {}, reviewed["problems"]
-        return {"model": reviewed["model"], "site_changes": site_changes(reviewed["model"], facts)}, []
+        model = reviewed["model"]
+        omissions = unnamed_forwarding(model, settings)
+        return {"model": model, "site_changes": site_changes(model, facts), "omissions": omissions}, []
 
 
 def check_cluster_input(task: Action) -> Result:
@@ -159,6 +163,9 @@ def predict_model(task: Action) -> Result:
     """Return the model with predicted interfaces for new PODs, and refuse conflicts with other clusters."""
     cluster = ClusterInputs(task)
     result, problems = cluster.build(predicted=True)
+    # A teardown applies none of the settings, so it does not matter which of them the inventory omits.
+    if not task.variable("__node_is_teardown"):
+        problems += result.get("omissions", [])
     inputs.refuse([*_conflicts(task, cluster.nodes), *problems, *_router_conflicts(task)])
     return result
 

@@ -43,10 +43,3 @@
       Notice: until firewalld is reloaded or the node reboots, the VIPs' ports are opened before the zones' rich rules. So a client that
       you or fail2ban have banned there reaches those ports. To end that, at a suitable time: firewall-cmd --reload
   when: __firewall_loaded.ports_before_zones | default(false)
-
-- name: Warn that the firewall allows all forwarded traffic, and show how to restrict it
-  ansible.builtin.debug:
-    msg: >-
-      The firewall lets everything through that this router forwards, also to VPNs and containers. Set cloudvip_forwarding to routed to open it
-      only for IPv4 between {{ __firewall_plan.interfaces | join(', ') }}, or to all to keep it so.
-  when: firewall_model.router and firewall_model.forwarding | default('') == 'kept' and __firewall_plan.provider != 'none'

@@ -95,9 +95,9 @@ argument_specs:
         node_forwarding:
           description: >-
             The traffic that the firewall of routers forwards. V(routed) is IPv4 between the routed interfaces, and V(all) is everything that
-            a node forwards. V(auto) keeps the current mode, which is V(all) if version 0.2.0 or an earlier one has set the routers up, and
-            gives new routers V(routed). With V(none), the nodes do not become routers, even if a group has VIPs in several subnets. One of
-            V(auto), V(routed), V(all), V(none).
+            a node forwards. With V(none), the nodes do not become routers. V(auto) is V(routed) for a cluster with PODs, or with a VIP that
+            has routes, networks, snat or isolated. It is refused if only a group's VIPs in several subnets suggest routers, or if the routers
+            forward everything now. One of V(auto), V(routed), V(all), V(none).
           type: str
           default: "auto"
         node_pods:

@@ -7,7 +7,7 @@ from lab.cloud.names import COMPARTMENT_ID
 from tests.lab.routers.story import ALLOWED_PATHS, leftovers, reachable
 from tests.lab.support.lab import wait_until
 from tests.lab.support.recipe import on_bare, soak
-from tests.lab.support.traffic import held_connections, without_loss
+from tests.lab.support.traffic import Traffic, held_connections, without_loss
 from tests.lab.support.vnics import pending
 from tests.lab.upgrades.story import build_with_the_release, json_keeps_its_keys, oci_objects, release, upgrade
 
@@ -38,6 +38,8 @@ def test_routers_are_upgraded_fail_over_and_are_removed(cluster, lab):
 
     at_first = oci_objects(cluster)
     build_with_the_release(cluster)
+    if cluster.recipe.release == "00ddd675":
+        cluster.settings["cloudvip_forwarding"] = "all"
     made = routes(), public_ips()
     assert [len(each) for each in made] == [4, 1]
 
@@ -93,3 +95,25 @@ def test_routers_with_a_pending_vip_are_upgraded_and_serve_it_when_the_cloud_let
         wait_until("the pending VIP", lambda: cluster.lab.holders()[NEW] == holder, 90)
         assert "All is well" in cluster.run("site.yml").output
         assert connections.survival().survived == 100
+
+
+@on_bare(release("3bb9b85a", "keepalived", "lab", "--nodes 2"))
+def test_routers_with_only_vips_forward_while_the_run_is_refused_and_are_upgraded_with_the_line_of_the_refusal(cluster):
+    del cluster.hosts[cluster.nodes.pop()]
+    for vip in cluster.vips:
+        del vip["routes"]
+    build_with_the_release(cluster)
+    cluster.begin()
+    state = "cat /etc/cloudvip/config.json /etc/sysctl.d/zz-cloudvip.conf; nft --stateless list ruleset"
+    before = cluster.everywhere(state)
+
+    with Traffic(cluster, kinds=("flow",)) as forwarded:
+        refused = [cluster.play("site.yml", *options) for options in (["--check"], [])]
+        assert forwarded.lost() == {}
+        assert min(each.sent for each in forwarded.measured().values()) > 100
+    assert cluster.everywhere(state) == before
+    assert all(each.returncode != 0 and set(each.changed.values()) == {0} for each in refused)
+
+    name, value = re.search(r"For routers, write `(\w+): (\w+)`", refused[-1].output).groups()
+    cluster.settings[name] = value
+    upgrade(cluster)

@@ -31,7 +31,12 @@ ip address flush dev eth1; ip link set eth1 master br0; ip address add 10.20.3.1
 """
 _UP = f"--cloud none --preinstalled {topology('two_networks')}"
 # tests/integration shows that Pacemaker's monitor fails in these cases. keepalived tracks the interfaces itself.
-_SETTINGS = {"cloudvip_engine": "keepalived", "cloudvip_vips": VIPS, "firewall_provider": "none"}
+_SETTINGS = {
+    "cloudvip_engine": "keepalived",
+    "cloudvip_vips": VIPS,
+    "cloudvip_forwarding": "routed",
+    "firewall_provider": "none",
+}
 TWO_NETWORKS = Recipe("two-networks", "lab-l2", _UP, _SETTINGS)
 
 

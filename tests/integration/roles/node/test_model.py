@@ -75,6 +75,32 @@ def test_clusters_of_a_subnet_do_not_share_a_virtual_router_id_also_for_a_new_po
     assert "cloudvip_virtual_router_ids.pod of cluster 'a' = 51: expected an id of its own" in played.output
 
 
+@pytest.mark.parametrize(
+    ("variables", "is_refused"),
+    [
+        ({}, True),
+        ({"cloudvip_pods": [POD]}, False),
+        ({"cloudvip_pods": [{**POD, "state": "absent"}]}, True),
+        ({"__node_is_teardown": True}, False),
+    ],
+)
+def test_vips_in_two_subnets_do_not_make_routers_by_themselves(
+    tmp_path: Path, variables: dict[str, Any], is_refused: bool
+) -> None:
+    proxy = cluster("a", "pacemaker", 1, {})
+    for number, host in enumerate(proxy["hosts"].values()):
+        inner = {"private_ip": f"10.9.0.1{number}", "subnet_cidr": "10.9.0.0/24", "virtual_router_ip": "10.9.0.1"}
+        identity = {"vnic_id": f"ocid1.vnic.inner{number}", "mac": f"02:00:17:00:01:0{number}", "interface": "ens5"}
+        host["test_vnic"]["vnics"].append(inner | identity)
+    proxy["vars"]["cloudvip_vips"].append({"name": "inner", "address": "10.9.0.50/24"})
+    proxy["vars"] |= variables
+
+    played = play_role(tmp_path, proxy, entries=("fit",))
+
+    assert played.good is not is_refused, played.output
+    assert ("write `cloudvip_forwarding: none`" in played.output) is is_refused
+
+
 def test_two_clusters_with_the_same_vip_and_empty_instance_ids_are_no_conflict(tmp_path: Path) -> None:
     # With keepalived, the second cluster would get the ID 110 too. Two networks may have the same address.
     blue, green = cluster("a", "keepalived", 1, {"main": 110}), cluster("b", "pacemaker", 8, {})

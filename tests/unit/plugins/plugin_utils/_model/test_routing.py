@@ -2,13 +2,14 @@
 """The keys `networks`, `snat` and `isolated`, and `cloudvip_sync_connections`."""
 
 import itertools
+import re
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent import routing
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.site import site, site_changes
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.settings import Settings
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.review import review
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.routing import forwarding_of
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.routing import forwarding_of, unnamed_forwarding
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles import conntrackd, firewall_opening
 
 CUSTOMER = {"name": "one", "destination": "172.16.1.0/24"}
@@ -161,15 +162,13 @@ def test_a_customer_network_is_refused_if_its_route_would_divert_traffic_to_the_
         (None, "auto", "routed"),
         ({"router": False}, "auto", "routed"),
         ({"router": True, "forwarding": "routed"}, "auto", "routed"),
-        ({}, "auto", "kept"),
-        ({"router": True}, "auto", "kept"),
-        ({"router": True, "forwarding": "kept"}, "auto", "kept"),
+        ({}, "auto", "all"),
+        ({"router": True}, "auto", "all"),
+        ({"router": True, "forwarding": "kept"}, "auto", "all"),
         ({"router": True}, "routed", "routed"),
     ],
 )
-def test_routers_set_up_by_an_older_release_keep_forwarding_everything_until_the_user_restricts_it(
-    site, setting, expected
-):
+def test_the_forwarding_mode_of_running_routers_is_read_from_the_nodes(site, setting, expected):
     facts = {"old": {"site": site or {}, "vips": [] if site is None else ["10.0.0.4"]}, "new": {"site": {}, "vips": []}}
 
     assert forwarding_of(Settings("web", list(facts), facts, forwarding=setting)) == expected
@@ -196,3 +195,47 @@ def test_settings_of_routers_are_refused_without_forwarding(vip, settings):
 
     assert "cloudvip_forwarding" in problem
     assert [*vip, *settings][0] in problem
+
+
+def omitted(pod, running=None, forwarding="auto", **settings):
+    """Return the refusals of a run. `running` is the section `site` of nodes that are set up already."""
+    state = {} if running is None else {"site": running, "vips": ["10.0.0.100"]}
+    facts = {f"n{number}": {"vnics": vnics(number), **state} for number in range(2)}
+    given = Settings("web", list(facts), facts, forwarding=forwarding, **{"cloud": "none", **settings})
+    found = review([TRANSIT, {"name": "pod", "address": "10.1.0.100/24", **pod}], given)
+    assert found["problems"] == []
+    return unnamed_forwarding(found["model"], given)
+
+
+ROUTED = {"router": True, "forwarding": "routed"}
+
+
+@pytest.mark.parametrize(
+    ("pod", "running", "settings", "offered"),
+    [
+        ({}, None, {}, ["none", "routed"]),
+        ({"snat": False, "networks": []}, None, {"sync_connections": True}, ["none", "routed"]),
+        ({}, ROUTED, {}, ["none", "routed"]),
+        ({}, {"router": False, "forwarding": "none"}, {}, ["none", "routed"]),
+        ({}, {}, {}, ["none", "all"]),
+        ({}, {"router": True, "forwarding": "kept"}, {}, ["none", "all"]),
+        ({"snat": True}, {"router": True}, {}, ["routed", "all"]),
+        ({"snat": True}, {"router": True, "forwarding": "all"}, {}, ["routed", "all"]),
+    ],
+)
+def test_forwarding_that_the_inventory_does_not_name_is_refused_with_lines_that_end_the_refusal(
+    pod, running, settings, offered
+):
+    (refusal,) = omitted(pod, running, **settings)
+
+    assert re.findall(r"write `cloudvip_forwarding: (\w+)`", refusal) == offered
+    assert (" now" in refusal) is (running is not None and running.get("router", True))
+    assert [omitted(pod, running, value) for value in offered] == [[], []]
+
+
+@pytest.mark.parametrize("running", [None, ROUTED])
+@pytest.mark.parametrize(
+    "pod", [{"snat": True}, {"isolated": True}, {"networks": [CUSTOMER]}, {"group": "other"}, {"state": "absent"}]
+)
+def test_declared_routers_and_groups_in_one_subnet_need_no_cloudvip_forwarding(pod, running):
+    assert omitted(pod, running) == []

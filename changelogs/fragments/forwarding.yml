@@ -1,0 +1,13 @@
+---
+security_fixes:
+  - >-
+    A proxy or a server with VIPs of one group in several subnets became a router without being asked, and forwarded from
+    the outer subnet into the inner one, past the firewall's default policy. Check such clusters.
+breaking_changes:
+  - >-
+    A cluster with VIPs of one group in several subnets, and without PODs, ``routes``, ``networks``, ``snat`` or ``isolated``, is refused
+    until the inventory has ``cloudvip_forwarding: routed`` for routers, or ``cloudvip_forwarding: none`` for a proxy or a server.
+    A running cluster goes on as it is until then.
+  - >-
+    Routers whose firewall forwards everything, as those of 0.2.0 and earlier do, are refused until the inventory has
+    ``cloudvip_forwarding: all`` to keep that, or ``routed`` to narrow it. They used to get a warning.
