@@ -25,6 +25,8 @@ _WORD = re.compile(r"[\w. -]*")
 _PROGRAM = re.compile(r"[\w./+-]+")
 _OCID = re.compile(r"ocid1\.[\w.-]*")
 _SERVICE = re.compile(r"\w+_services\b(?:\[\d+\])?(.*)", re.S)
+_SERVICE_CHECK = re.compile(r"^\w+_services\b.*\.check\b")
+_SERVICE_TEST = re.compile(r"^(\w+_services\b.*)\.test(?=(\[\d+\])*( of \S+)?$)")
 _PLAIN_OF_SERVICE = (
     *(".name", ".unit", ".agent", ".group", ".essential"),
     *(".timeouts.start", ".timeouts.stop", ".timeouts.monitor"),
@@ -49,6 +51,8 @@ def masked(variable: str, value: object) -> object:
     """
     if value is None or isinstance(value, bool) or value == "":
         return value
+    # A service's check and test follow the rules of the health checks.
+    variable = _SERVICE_CHECK.sub("cloudvip_checks", _SERVICE_TEST.sub(r"\1.check.command", variable))
     if SECRET_NAME.search(re.sub(r" \(.*?\)", "", variable)):
         return HIDDEN
     if isinstance(value, Mapping):
@@ -69,9 +73,8 @@ def without_secrets(variable: str, value: object) -> object:
     if not service or not value:
         return masked(variable, value)
     key = service.group(1)
-    key = ".check.command" if key == ".test" else key
-    if key == ".check" or key.startswith(".check."):
-        return masked(key.replace(".check", "cloudvip_checks", 1), value)
+    if key in (".test", ".check") or key.startswith(".check."):
+        return masked(variable, value)
     if isinstance(value, Mapping):
         return {masked_key(_DEVICE, name): without_secrets(f"{variable}.{name}", value[name]) for name in value}
     if isinstance(value, (list, tuple)):

@@ -13,8 +13,10 @@ from dataclasses import dataclass
 from typing import Any
 from urllib.parse import urlsplit
 
+from ...module_utils._secrets import masked
 from .._base.problems import Problems, checked_entry, read_choice, read_entries, read_name
 from .._base.values import parse_int, text
+from .commands import check_no_shell
 
 HOST = re.compile(r"[A-Za-z0-9.:_-]+")
 # Allow only safe characters, because the process name is written to keepalived.conf without quotes.
@@ -150,6 +152,7 @@ def _values(label: str, given: Mapping[str, Any], known: Mapping[str, _Option], 
         values[key] = None if value is None else option.parse(value)
         if value is not None and values[key] is None:
             problems.add(f"{label}.{key}", value, option.expectation)
+    check_no_shell(f"{label}.command", values.get("command"), problems)
     return values
 
 
@@ -157,9 +160,7 @@ def as_service_check(check: Mapping[str, Any], service: Mapping[str, Any] | None
     """Return a ``cloudvip_services`` entry to suggest to the user, with a cluster-wide check moved into a service."""
     options = TYPE_OPTIONS[check["type"]]
     values = {key: check[key] for key in options if check[key] != options[key].default}
-    if "url" in values:
-        # Hide the URL's query, which may contain a secret.
-        values["url"] = re.sub(r"\?.*", "?...", values["url"])
-    keys = "".join(f", {key}: {json.dumps(value)}" for key, value in values.items())
+    shown = {key: json.dumps(masked(f"cloudvip_checks.{key}", values[key]), ensure_ascii=False) for key in values}
+    keys = "".join(f", {key}: {value}" for key, value in shown.items())
     name, unit = (service["name"], service["unit"]) if service else ("NAME", "UNIT")
     return f"{{name: {name}, unit: {unit}, check: {{type: {check['type']}{keys}}}}}"

@@ -14,6 +14,7 @@ from urllib.parse import urlsplit
 from .._base.problems import Problems, checked_entry, read_entries, suggest
 from .._base.values import one_of, parse_collection
 from .._clouds import cloud_named
+from .commands import check_no_shell
 
 EVENTS = (
     "moved",
@@ -89,6 +90,8 @@ def _parse_hook(entry: object, label: str, cloud: str | None, problems: Problems
     target = given.get(kind)
     if target is not None and not _is_usable(kind, target):
         problems.add(f"{label}.{kind}", target, _EXPECTED[kind])
+    elif kind == "command":
+        check_no_shell(f"{label}.command", target, problems)
     if kind == "topic" and cloud is not None and not cloud_named(cloud).topic_settings:
         problems.add_message(
             f"{label}.topic: a cluster with cloudvip_cloud: {cloud} cannot reach topics of Oracle Cloud; expected a "

@@ -18,6 +18,7 @@ from .._clouds import cloud_named
 from .._engines import engine_named
 from .._engines.systemd import MAX_TIMEOUT
 from .checks import as_service_check, parse_service_check
+from .commands import check_no_shell
 from .devices import DEVICES
 
 UNIT = re.compile(r"[A-Za-z0-9:_.\\-]+(@[A-Za-z0-9:_.\\-]+)?")
@@ -185,13 +186,10 @@ def _test(label: str, given: Mapping[str, Any], problems: Problems) -> dict[str,
         program = shlex.split(command)[0]
     except (ValueError, IndexError):
         program = ""
-    # No shell runs the command, so a second command would become arguments of the first, and might never be tested.
-    unquoted = re.sub(r"""\\.|'[^']*'|"(\\.|[^"\\])*\"""", "", command)
-    if not re.fullmatch(r"/.+|[\w.+-]+", program) or re.search(r"[|&;<>$`\n]", unquoted):
-        problems.add_message(
-            f"{label}.test: expected one program and its arguments in a text, such as test: nginx -t. For several "
-            "commands, variables or redirections, write test: sh -c '...'"
-        )
+    if re.fullmatch(r"/.+|[\w.+-]+", program):
+        check_no_shell(f"{label}.test", command, problems)
+    else:
+        problems.add_message(f"{label}.test: expected one program and its arguments in a text, such as test: nginx -t")
     return {"test": command}
 
 

@@ -87,6 +87,10 @@ SERVICES: list[object] = [
     [{"name": "a", "unit": "a", "options": {"password": MARK}}],
     [{"name": "a", "unit": "a", "options": f"user=me password={MARK}"}],
     [{"name": "a", "unit": "a", "opts": {"pw": MARK}}],
+    [{"name": "a", "unit": "a", "test": f"ask -p{MARK} | grep up"}],
+    [{"name": "a", "unit": "a", "check": f"/bin/ask -p{MARK}"}],
+    [{"name": "a", "unit": "a", "check": {"type": "script", "command": f"ask -p{MARK}"}}],
+    [{"name": "a", "unit": "a", "check": {"type": "script", "command": f"/bin/ask -p{MARK} | grep up"}}],
 ]
 WRONG: list[dict[str, Any]] = [
     *({"notify": value} for value in HOOKS),

@@ -53,7 +53,7 @@ def test_services_keep_their_order_and_get_their_defaults() -> None:
         ({**WEB, "group": "man"}, {}, "did you mean 'main'?"),
         (WEB, {"groups": ["a", "b"]}, "a or b"),
         ({**WEB, "options": {"a": 1}}, {}, "only an agent has options"),
-        *(({**WEB, "test": test}, {}, "one program") for test in ("a && b", "a\nb", "./a", "a 'b", "", ["a"], True)),
+        *(({**WEB, "test": test}, {}, "one program") for test in ("./a", "a 'b", "", ["a"], True)),
         *(({**WEB, "files": files}, {}, "absolute paths") for files in (["a.conf"], "/a, /b", ["/"], [1], {"/a": 1})),
         ({**DISK, "options": {"device": "/dev/sdb", "directory": "/srv/"}, "files": "/srv/a"}, {}, "only the holder"),
         ({**WEB, "essential": "perhaps"}, {}, "true, or false"),
