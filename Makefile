@@ -21,6 +21,7 @@ ARGS =
 PROCESSES = 2
 # How many random faults a campaign has, and how many steps each of its histories. SEED, if set, says which.
 COUNT ?= 200
+DRAWN = --count $(COUNT) $(if $(SEED),--seed $(SEED))
 # SCENARIO@RELEASE. A scenario with a hyphen is a variant for Debian's firewalls.
 SCENARIOS = $(foreach name,$(notdir $(patsubst %/molecule.yml,%,$(wildcard $(MOLECULE_GLOB)))),$(name)@$(if $(findstring -,$(name)),bookworm,el9-shaped)) \
   $(foreach engine,pacemaker keepalived external,$(engine)@bookworm $(engine)@el10-shaped)
@@ -189,11 +190,9 @@ campaign: setup
 	$(IN_LAB) tests/soak/oci/test_outages.py tests/soak/clouds/test_aws.py --outage 300
 	$(IN_LAB) tests/soak/pair/test_vrrp_flaps.py --flaps 1000 --freezes 100 --timeout 0
 	$(IN_LAB) tests/soak/services/test_repeated_faults.py -k splits --splits 20 --timeout 0
-	lab up
-	ansible-playbook site.yml -i inventory/lab
-	lab campaign --play '-i inventory/lab' --count $(COUNT) $(if $(SEED),--seed $(SEED))
-	lab campaign --engine keepalived --cloud oci --count $(COUNT) $(if $(SEED),--seed $(SEED))
-	lab campaign --engine pacemaker --cloud none --count $(COUNT) $(if $(SEED),--seed $(SEED))
+	tools/in-lab sh -ec 'lab up; ansible-playbook site.yml -i inventory/lab; lab campaign --play "-i inventory/lab" $(DRAWN)'
+	tools/in-lab lab campaign --engine keepalived --cloud oci $(DRAWN)
+	tools/in-lab lab campaign --engine pacemaker --cloud none $(DRAWN)
 
 # ansible-test sanity, antsibull-docs and galaxy-importer, on the built package.
 sanity: setup

@@ -35,6 +35,7 @@ from bench import (
 )
 from bench.rig import CACHE, ROOT, BenchError, Rig, host
 from bench.stats import Measure
+from lab import running
 from lab.control import LabError
 
 T = TypeVar("T")
@@ -134,7 +135,6 @@ def _measure_certainty(results: Results, cuts: int) -> None:
 
 
 def _measure_against_release(results: Results, only: Part | None, runs: int, cuts: int) -> None:
-    host("lab", "down")
     before = provisioning.Site([], _step(provisioning.BASELINE, provisioning.previous_release))
     now = provisioning.Site(["--name", "now"], ROOT)
     try:
@@ -172,6 +172,7 @@ def main(
     """
     results = Results()
     try:
+        running.refuse_to_replace()
         if only in (None, Part.MOVER):
             _measure_mover(results, repetitions)
         if only in (None, Part.FAILOVER):
@@ -196,6 +197,7 @@ def main(
             _measure_against_release(results, only, runs, repetitions)
         if only is Part.CLUSTERS:
             _measure_clusters(results, many)
+        host("lab", "down")
     except (BenchError, LabError) as error:
         _progress.print(f"[red]bench:[/red] {escape(str(error))}", markup=True)
         raise typer.Exit(1) from error
@@ -217,7 +219,7 @@ def main(
         out.print(report.failovers_table(results.failovers))
     for measured in filter(None, others):
         out.print(report.measures_table(measured))
-    _progress.print(f"{output}; the lab is still up, make down removes it", soft_wrap=True)
+    _progress.print(str(output), soft_wrap=True)
     if not data["ok"]:
         raise typer.Exit(1)
 

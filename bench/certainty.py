@@ -28,8 +28,8 @@ class Pairs(Bed):
 
     def build(self) -> None:
         """Reset the lab and build both clusters. Raises BenchError."""
+        host("lab", "down")
         host("lab", "up", "--topology", str(ROOT / "tests/lab/support/topologies/pairs.yml"))
-        host("lab", "reset", "--fresh-cloud")
         self.play("inventory_certainty")
 
     def cut_power(self, cluster: str) -> float:

@@ -38,8 +38,8 @@ class Plain(Bed):
     """A pair of nodes without a cloud API, for one cluster at a time. The methods raise BenchError."""
 
     def _reset(self) -> None:
+        host("lab", "down")
         host("lab", "up", "--cloud", "none", "--preinstalled")
-        host("lab", "reset")
 
     def build(self, *options: str) -> None:
         """Build cloudvip's cluster on fresh nodes. Without options for the playbook, it has groups of 1 and 10 VIPs."""

@@ -65,8 +65,8 @@ class Site:
 
         Raises BenchError.
         """
+        host(*self._lab, "down")
         host(*self._lab, "up")
-        host(*self._lab, "reset", "--fresh-cloud")
         first = self.play()
         # Run the playbook a second time, untimed, so that one-time work such as caching facts does not distort the
         # later measurements.

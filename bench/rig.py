@@ -19,7 +19,7 @@ import oci
 
 from lab import paths
 from lab.cloud import admin
-from lab.control import Control, LabError
+from lab.control import Control
 from lab.nodes import inside
 
 ROOT = Path(__file__).resolve().parent.parent
@@ -191,21 +191,10 @@ class Bed:
         self.control = Control()
 
     def fresh(self) -> None:
-        """Start or reset the benchmark's lab, so that its nodes are freshly installed machines. Raises BenchError."""
-        # `lab up` recreates a running lab whose topology differs. So a reset is only needed if the benchmark's topology
-        # was already running.
-        used = self._topology() == "bench"
+        """Start the benchmark's lab anew, so that its nodes are freshly installed machines. Raises BenchError."""
+        host("lab", "down")
         host("lab", "up", "--topology", str(ROOT / "bench" / "topology.yml"))
-        if used:
-            self.control.clear_faults()
-            host("lab", "reset", "--fresh-cloud")
         self._network = admin.client(oci.core.VirtualNetworkClient)
-
-    def _topology(self) -> str | None:
-        try:
-            return self.control.status().topology
-        except LabError:
-            return None
 
     def play(self, inventory: str, *options: str) -> float:
         """Run the playbook. Returns the seconds that it took. Raises BenchError."""

@@ -22,7 +22,7 @@ from rich.markup import escape
 from rich.table import Table
 from typer.core import TyperGroup
 
-from lab import cli_campaign, cli_cloud, cli_drill, cli_sweep, host, network, paths, saved, topology
+from lab import cli_campaign, cli_cloud, cli_drill, cli_sweep, host, network, paths, running, saved, topology
 from lab.cloud import pki
 from lab.control import Act, Control, FloatingIp, LabError, Status, parse_status
 from lab.nodes import image, podman
@@ -215,7 +215,7 @@ def up(
     """Build any missing images, and start the lab.
 
     If a lab with the same cloud, topology and nodes is already up, it is kept, and its nodes that are off are powered
-    on.
+    on. Another lab with nodes is never replaced: `lab down` deletes it.
     """
     if reason := host.missing():
         raise LabError(reason)
@@ -242,6 +242,7 @@ def up(
             _power_on(off)
         _console.print(f"lab {wanted.name} is up")
         return
+    running.refuse_to_replace(", and `lab --name b up …` starts a second one beside it")
     _step("clean the host", host.tear_down)
     _ensure_image(plain, f"build the node image of {source}", lambda: image.build(source, plain, keys.ca_file))
     if preinstalled:
@@ -389,8 +390,8 @@ def restore(name: str) -> None:
                 _step("Keystone and Neutron", _install_openstack)
             _step("network", lambda: host.set_up(shape, manifest.cloud))
             _step(f"restore {name}", lambda: _run_daemon(("--saved", name), manifest.image, manifest.cloud))
-    if running := [node for node, state in manifest.nodes.items() if state == "RUNNING"]:
-        _step("SSH", lambda: _wait_for_ssh(Control().status(), running))
+    if powered := [node for node, state in manifest.nodes.items() if state == "RUNNING"]:
+        _step("SSH", lambda: _wait_for_ssh(Control().status(), powered))
     _console.print(f"lab {shape.name} is up: {_nodes(manifest) or 'no nodes'}", highlight=False)
 
 

@@ -55,7 +55,7 @@ def test_a_saved_lab_is_restored_over_the_same_topology_and_over_another_one(lab
 
     assert lab_state() == before
     assert lab.control.faults() == []
-    lab.run("up", "--cloud", "none", "--nodes", "1")
+    lab.up("--cloud", "none", "--nodes", "1")
 
     lab.run("restore", name)
 

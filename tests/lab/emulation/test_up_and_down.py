@@ -179,7 +179,7 @@ def test_two_labs_run_independently_and_down_removes_the_second_completely(pair:
 
 
 def test_up_replaces_the_remains_of_a_killed_lab_and_down_leaves_nothing(lab: Lab) -> None:
-    lab.run("up", "--topology", "pair")
+    lab.up("--topology", "pair")
     subprocess.run(["podman", "kill", paths.container("n2")], check=True, capture_output=True)
     kill_the_daemon()
     assert "lab up" in lab.run("status", check=False).stderr

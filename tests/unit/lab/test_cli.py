@@ -11,8 +11,10 @@ from types import SimpleNamespace
 
 import httpx
 import pytest
+import typer
 from typer.testing import CliRunner
 
+from bench import __main__ as benchmark
 from lab import cli, cli_drill, control, drill, host, paths, topology
 from lab.cloud import pki
 from lab.cloud.faults import Fault
@@ -37,8 +39,10 @@ def labs(monkeypatch, tmp_path):
 
     def start(shape, nodes, node_image, cloud):
         with contextlib.chdir("/"):
-            digest = topology.load(shape).with_nodes(nodes).digest
-        labs.append({"digest": digest, "image": node_image, "cloud": cloud, "ready": True, "nodes": []})
+            made = topology.load(shape).with_nodes(nodes)
+        status = {"topology": made.name, "digest": made.digest, "image": node_image, "cloud": cloud}
+        machines = [{"name": node.name, "state": "RUNNING"} for node in made.nodes]
+        labs.append({**status, "ready": True, "reshaped": False, "nodes": machines})
 
     def pull(reference):
         if reference != "mine:1":
@@ -50,7 +54,7 @@ def labs(monkeypatch, tmp_path):
     monkeypatch.setattr(host, "missing", lambda: None)
     monkeypatch.setattr(host, "tear_down", lambda: labs.append(None))
     monkeypatch.setattr(host, "set_up", lambda *_: None)
-    monkeypatch.setattr(host, "daemon_pid", lambda: len(labs) or None)
+    monkeypatch.setattr(host, "daemon_pid", lambda: 1 if labs and labs[-1] else None)
     monkeypatch.setattr(pki, "ensure", lambda *_: SimpleNamespace(ca_file=None))
     monkeypatch.setattr(image, "ensure_ssh_keys", lambda: None)
     monkeypatch.setattr(image, "pull", pull)
@@ -58,23 +62,53 @@ def labs(monkeypatch, tmp_path):
     monkeypatch.setattr(image, "exists", lambda _: True)
     monkeypatch.setattr(cli, "_start_daemon", start)
     monkeypatch.setattr(cli, "_wait_for_ssh", lambda *_: None)
-    monkeypatch.setattr(cli, "Control", lambda: SimpleNamespace(raw_status=lambda: labs[-1], status=lambda: None))
+    monkeypatch.setattr(control.Control, "raw_status", lambda _: labs[-1])
+    monkeypatch.setattr(control.Control, "status", lambda _: None)
     return labs
 
 
-def test_up_replaces_the_lab_only_for_another_image_cloud_or_topology(labs):
-    def starts(options):
-        before = len(labs)
-        lab(f"up {options}")
-        return labs[-1]["image"] if len(labs) > before else None
+@pytest.mark.parametrize("other", ["--image mine:1", "--release trixie", "--cloud none", "--nodes 2"])
+def test_up_keeps_a_running_lab_and_refuses_another_image_cloud_or_topology(labs, other):
+    lab("up")
+    before = list(labs)
 
-    assert [starts(o) for o in ("", "--image mine:1", "--image mine:1", "")] == ["bookworm", "mine:1", None, "bookworm"]
-    assert starts("--release trixie") == "trixie"
-    assert [bool(starts(f"--cloud none {more}")) for more in ("", "", "--nodes 3")] == [True, False, True]
+    assert "is up" in lab("up")
+    refusal = lab(f"up {other}", status=1)
+
+    assert labs == before
+    assert "vr1, vr2, vr3" in refusal
+    assert "`lab down`" in refusal
+
+
+def test_up_compares_the_content_of_a_topologys_file(labs):
     text = (ROOT / "lab/topologies/pair.yml").read_text()
-    for edited, is_new in ((text, True), (f"# The same.\n{text}", False), (text.replace("AD-2", "AD-3"), True)):
+    for edited, status in ((text, 0), (f"# The same.\n{text}", 0), (text.replace("AD-2", "AD-3"), 1)):
         Path("mine.yml").write_text(edited)
-        assert bool(starts("--topology mine.yml")) is is_new
+        lab("up --topology mine.yml", status)
+    assert len(labs) == 2
+
+
+@pytest.mark.parametrize("has_objects", [False, True])
+def test_up_replaces_a_lab_without_nodes_unless_terraform_has_built_in_it(labs, has_objects):
+    lab("up --topology empty")
+    labs[-1]["reshaped"] = has_objects
+
+    lab("up", status=int(has_objects))
+
+    assert labs[-1]["topology"] == ("empty" if has_objects else "vrouters")
+
+
+@pytest.mark.usefixtures("labs")
+def test_the_benchmark_refuses_to_start_in_a_running_lab(monkeypatch):
+    lab("up")
+    monkeypatch.setattr("subprocess.run", lambda argv, **_: pytest.fail(f"the benchmark has run {argv}"))
+    program = typer.Typer()
+    program.command()(benchmark.main)
+
+    result = CliRunner().invoke(program, ["--only", "routers"])
+
+    assert result.exit_code == 1
+    assert "`lab down`" in " ".join(result.output.split())
 
 
 @pytest.mark.parametrize(

@@ -1,0 +1,10 @@
+---
+breaking_changes:
+  - "``lab up``, ``make demo`` and ``make bench`` refuse to replace a running lab that has nodes. Run ``lab down`` first. ``make bench`` removes its lab when
+    it has finished, and ``make campaign`` uses labs of its own."
+bugfixes:
+  - Terraform refuses to overwrite a ``hosts.yml`` that it has not written.
+  - With ``existing_pacemaker``, a run no longer advises ``cloudvip claim`` while the cloud delivers a VIP of that group to another machine.
+security_fixes:
+  - The tutorial's web server no longer runs as root and serves ``/etc``, and the example of a fence device no longer has ``ssl_insecure``. Correct your
+    copies of them.
