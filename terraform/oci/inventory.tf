@@ -1,5 +1,7 @@
 locals {
   private_key_file = trimsuffix(abspath(pathexpand(var.ssh_public_key_file)), ".pub")
+  hosts_file       = "${path.module}/../../inventory/${var.name}/hosts.yml"
+  is_hand_written  = fileexists(local.hosts_file) && !can(regex("(?m)^# Terraform overwrites this file", file(local.hosts_file)))
 }
 
 # Terraform deletes a changed file at the start of an apply and writes it at the end, so a failure in between would leave no
@@ -21,6 +23,13 @@ resource "local_file" "inventory" {
       destinations   = [for other, cidr in local.wanted_pods : cidr if other != pod && contains(keys(local.wanted_pods), pod)]
     } }
   })
+
+  lifecycle {
+    precondition {
+      condition     = !local.is_hand_written
+      error_message = "name = \"${var.name}\": inventory/${var.name}/hosts.yml was not written by Terraform, and would be overwritten. Choose another name for a new cluster, or move that file out of its directory."
+    }
+  }
 
   provisioner "local-exec" {
     working_dir = dirname(self.filename)

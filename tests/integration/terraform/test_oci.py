@@ -47,6 +47,22 @@ def test_applying_over_the_released_versions_state_replaces_and_restarts_nothing
     assert "No changes." in clone.tofu("plan", pods=1)
 
 
+def test_a_hand_written_inventory_is_never_overwritten_and_blocks_no_destroy(clone):
+    own = "cloudvip: {children: {mine: {hosts: {n1: }}}}\n"
+    clone.hosts.parent.mkdir(parents=True)
+    clone.hosts.write_text(own)
+
+    assert "inventory/first/hosts.yml was not written by Terraform" in clone.refused()
+    assert clone.hosts.read_text() == own
+
+    clone.hosts.unlink()
+    clone.tofu("apply")
+    clone.hosts.write_text(own)
+    clone.refused(pods=1)
+    clone.tofu("destroy")
+    assert (clone.hosts.read_text(), subnets(clone)) == (own, [])
+
+
 def test_lists_in_group_vars_add_to_the_generated_ones(clone):
     clone.tofu("apply", pods=1)
     own = {"cloudvip_vips": [{"name": "shop", "address": "10.20.0.51/24"}], "cloudvip_pods": []}
