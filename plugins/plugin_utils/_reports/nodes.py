@@ -15,6 +15,13 @@ from .._engines import engine_named
 from .verdict import split_groups
 
 
+def _delivered_elsewhere(group: Mapping[str, Any], name: str, node: str, model: Model) -> str:
+    """List the VIPs of a group in a node's status that the cloud delivers to other machines, as "ADDRESS to NAME"."""
+    names = owner_names(model, (vip for each in model["groups"] if each["name"] == name for vip in each["vips"]))
+    owners = {vip["address"]: names.get(vip["cloud_vnic_id"], vip["cloud_vnic_id"]) for vip in group["vips"]}
+    return ", ".join(f"{address} to {owner}" for address, owner in owners.items() if owner and owner != node)
+
+
 def _vip_problems(
     vip: Mapping[str, Any], reported: Mapping[str, Any], name: str, group: Mapping[str, Any], node: str, model: Model
 ) -> list[str]:
@@ -30,9 +37,13 @@ def _vip_problems(
         return []
     owner = owner_names(model, [vip]).get(reported["cloud_vnic_id"])
     if engine.is_foreign and owner != node and not reported["claimed"]:
+        problem = f"{node}: {interface} has {address}, but the cloud does not deliver it there"
+        # A claim takes the whole group, also from a machine that serves a part of it.
+        if taken := _delivered_elsewhere(group, name, node, model):
+            return [f"{problem}. It delivers {taken}"]
         return [
-            f"{node}: {interface} has {address}, but the cloud does not deliver it there. If your cluster runs the "
-            f"address on {node}, run there: cloudvip claim {name}. Then run site.yml again"
+            f"{problem}. If your cluster runs the address on {node}, run there: cloudvip claim {name}. Then run "
+            "site.yml again"
         ]
     if owner is None:
         found = f", but {reported['cloud_vnic_id']} has it" if reported["cloud_vnic_id"] else ""

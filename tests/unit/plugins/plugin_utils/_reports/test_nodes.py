@@ -190,11 +190,24 @@ def test_the_update_order_puts_the_node_that_holds_the_vips_last() -> None:
     assert update_order(NODES, hostvars, "asked") == [*NODES[1:], NODES[0]]
 
 
-@pytest.mark.parametrize("holder", [None, "vr2"])
-def test_an_owners_address_that_the_cloud_does_not_deliver_gets_a_remedy(holder: str | None) -> None:
-    data = status("vr1", holder)
+def test_an_owners_address_that_the_cloud_does_not_deliver_gets_a_remedy() -> None:
+    data = status("vr1", None)
     data["groups"]["main"]["vips"][1]["local"] = "here"
 
     (problem,) = vip_unsettled(data, {**MODEL, "engine": "existing_pacemaker"}, "vr1")
 
     assert "on vr1, run there: cloudvip claim main" in problem
+
+
+@pytest.mark.parametrize("taken", [0, 1], ids=["another VIP of the group", "the same VIP"])
+@pytest.mark.parametrize("is_peer", [True, False])
+def test_no_claim_is_advised_that_would_take_a_vip_from_another_machine(taken: int, is_peer: bool) -> None:
+    data, delivered = status("vr1", None), status("vr1", "vr2")["groups"]["main"]["vips"][taken]
+    vips = data["groups"]["main"]["vips"]
+    vips[taken] = delivered if is_peer else {**delivered, "cloud_vnic_id": "ocid1.vnic.stranger"}
+    vips[1]["local"] = "here"
+
+    (problem,) = vip_unsettled(data, {**MODEL, "engine": "existing_pacemaker"}, "vr1")
+
+    assert "cloudvip claim" not in problem
+    assert f"{delivered['address']} to {'vr2' if is_peer else 'ocid1.vnic.stranger'}" in problem
