@@ -30,6 +30,14 @@ MAX_ENTRIES = {
     "ports": 120,
 }
 
+# The optional keys whose default is a decision, with their values. Empty, they have lost a value that somebody meant.
+_NEVER_EMPTY = {
+    "state": "present or absent",
+    "group": "the name of a VIP group",
+    "protocol": "a protocol, such as tcp",
+    **dict.fromkeys(("snat", "isolated", "essential"), "true or false"),
+}
+
 # The entries of an inventory list, each as (label for error messages, value).
 Entries = list[tuple[str, Any]]
 
@@ -189,6 +197,8 @@ def checked_entry(
     if label.endswith("]") and text(entry.get("name")):
         label = f"{label} ({masked_key(label, entry['name'])})"
     check_keys(entry, label, keys, required, problems)
+    for key in (key for key, value in entry.items() if key in keys and key in _NEVER_EMPTY and value is None):
+        problems.add_message(f"{label}.{key} is empty: expected {_NEVER_EMPTY[key]}")
     given = {key: value for key, value in entry.items() if key in keys and value is not None}
     for key in list(given):
         known = len(problems.messages)

@@ -111,7 +111,10 @@ def read_settings(settings: Settings, problems: Problems) -> Settings:
 def _read(name: str, value: object, problems: Problems) -> Any:
     """Convert a setting to its type. An invalid value is reported in `problems` and returned unconverted."""
     default = TABLE[name].default
-    # An empty string means unset, because templating may turn null into "".
+    # Before ansible-core 2.19, a template turns null into an empty string.
+    if value in (None, "") and default != "":
+        expected = " or ".join(CHOICES[name]) if name in CHOICES else _TYPES[type(default)][1]
+        problems.add_message(f"cloudvip_{name} is empty: expected {expected}")
     if value in (None, ""):
         return default
     if name in CHOICES:

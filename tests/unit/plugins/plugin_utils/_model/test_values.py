@@ -103,10 +103,25 @@ def test_the_preferred_node_may_be_given_by_its_short_or_full_name(written: str)
     assert model([{**SHOP, "preferred_node": written}])["groups"][0]["preferred_node"] == "web2.example.com"
 
 
-def test_a_setting_whose_value_is_null_gets_its_default() -> None:
-    empty = dict.fromkeys(["engine", "cloud", "profile", "fencing", "pods", "checks", "virtual_router_ids"])
+def test_a_list_whose_last_line_was_deleted_is_empty() -> None:
+    empty = dict.fromkeys(["pods", "checks", "services", "notify", "virtual_router_ids"])
 
-    assert model([SHOP], **empty) == model([SHOP])
+    assert model([SHOP | dict.fromkeys(["ports", "routes", "networks"])], **empty) == model([SHOP])
+
+
+@pytest.mark.parametrize("empty", [None, ""])
+@pytest.mark.parametrize("name", ["engine", "cloud", "profile", "fencing", "forwarding", "linger"])
+def test_an_empty_setting_is_refused_and_does_not_get_its_default(name: str, empty: object) -> None:
+    (problem,) = problems([SHOP], **{name: empty})
+
+    assert problem.startswith(f"cloudvip_{name} is empty: expected ")
+
+
+@pytest.mark.parametrize("key", ["isolated", "snat", "state", "group"])
+def test_an_empty_key_is_refused_and_does_not_get_its_default(key: str) -> None:
+    (problem,) = problems([{**SHOP, key: None}])
+
+    assert problem.startswith(f"cloudvip_vips[0] (shop).{key} is empty: expected ")
 
 
 def test_tags_may_be_numbers_and_dates() -> None:
