@@ -57,7 +57,8 @@ OWN_WORDS = {
     "fence_device": "mapping | `{}` | `agent` and `options` of this node's [fence device](fencing.md#fence-devices).",
     "fencing": "str | `none` | How a silent node is [fenced](fencing.md): `oci`, `openstack`, `aws` or `devices`.",
     "fencing_tag": "str | `''` | `NAMESPACE.KEY=VALUE`, a tag that [limits fencing](permissions.md#fencing) in OCI.",
-    "forwarding": "str | `auto` | What is [forwarded](routers.md#what-the-firewall-forwards): `routed`, `all`, `none`.",
+    "forwarding": "str | `auto` | What is [forwarded](routers.md#what-the-firewall-forwards): `routed`, `all`, `none`. "
+    "Required if only VIPs in several subnets suggest routers.",
     "generated_pods": "list | `[]` | PODs from [Terraform](terraform.md#add-a-vip), in addition to `cloudvip_pods`.",
     "generated_vips": "list | `[]` | VIPs from [Terraform](terraform.md#add-a-vip), in addition to `cloudvip_vips`.",
     "linger": "bool | `true` | Whether the old holder [lingers](moves.md#the-old-holder-lingers) after a planned move.",
@@ -114,6 +115,7 @@ SERVICE = {
     "agent": "str | | An OCF agent, in place of `unit`. It needs Pacemaker and fencing.",
     "options": "mapping | `{}` | The parameters of the agent.",
     "group": "str | `main` | The VIP group that it follows.",
+    "state": "str | `present` | `absent` [removes the service](services.md#remove-a-service).",
     "essential": "bool | `true` | With `false`, the VIPs stay where they are when the service fails.",
     "check": "mapping | | A health check of the unit, without `name`, `interval` and `rise`.",
     "test": "str | | A command that shows whether the service could start on a standby, such as `nginx -t`.",

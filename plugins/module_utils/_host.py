@@ -12,6 +12,7 @@ import os
 import re
 import subprocess
 from contextlib import suppress
+from pathlib import Path
 from typing import Any, Dict, FrozenSet, List, Mapping, NamedTuple, Optional, Sequence
 
 from . import _persistence
@@ -27,6 +28,8 @@ CHECKS_FILE = "/etc/cloudvip/checks.json"
 _PEER_GENERATION_FILE = "/var/lib/cloudvip/generation.json"
 _CLAIM_FILES = "/run/cloudvip/claimed-*.json"
 _ROUTER_UNIT = "/etc/systemd/system/cloudvip-router.service"
+# The drop-in with which only the cluster can start a service's unit.
+_SERVICE_DROP_IN = re.compile(r"/([^/]+)\.service\.d/50-cloudvip\.conf$")
 
 # The priority and the routing tables of the mover's `ip rule` entries. A rule with both counts as cloudvip's.
 _RULE_PRIORITY = 7000
@@ -224,8 +227,8 @@ def read_config(path: str = CONFIG_FILE) -> ConfiguredState:
 def _site(config: Mapping[str, Any]) -> Dict[str, Any]:
     """Return the cluster settings that site.yml has stored in config.json, plus the state that a run must know.
 
-    That state is the VIP groups (including former ones that still need cleanup), the configuration's generations,
-    whether the router service is installed, and the metrics files in the node's record.
+    That state is the VIPs, their groups (including former ones that still need cleanup), the configuration's
+    generations, whether the router service is installed, and the metrics files and drop-ins in the node's record.
     """
     site = dict(config.get("site", {}))
     if site:
@@ -233,13 +236,22 @@ def _site(config: Mapping[str, Any]) -> Dict[str, Any]:
         for name, left in config.get("former_groups", {}).items():
             groups.setdefault(name, []).extend(left)
         site["groups"] = groups
+        site["vips"] = {
+            vip["address"]: {key: vip[key] for key in ("name", "prefix") if key in vip}
+            for group in config.get("groups", {}).values()
+            for vip in group["vips"]
+        }
         site["generations"] = _generations(config)
         if os.path.exists(_ROUTER_UNIT):
             site["routing"] = True
         # The module that writes the record reports one that cannot be read.
         with suppress(OSError):
-            files = [path for path in Record(check_mode=True).entries["files"] if path.endswith("/cloudvip.prom")]
+            record = Record(check_mode=True)
+            files = [path for path in record.entries["files"] if path.endswith("/cloudvip.prom")]
             site.update({"metrics_files": files} if files else {})
+            drop_ins = filter(None, map(_SERVICE_DROP_IN.search, record.entries["files"]))
+            units = sorted(found.group(1) for found in drop_ins if record.owns(Path(found.string)))
+            site.update({"controlled_units": units} if units else {})
     return site
 
 

@@ -59,6 +59,12 @@ options:
     type: list
     elements: str
     default: []
+  released_units:
+    description: Units of O(report_only_units) that the role no longer controls. The module stops them, and disables
+      them unless they were enabled when they were recorded.
+    type: list
+    elements: str
+    default: []
   users:
     description: Users that the role is about to create if they are in RV(missing_users).
     type: list
@@ -164,7 +170,7 @@ def main() -> None:
             "role": {"type": "str", "required": True},
             "state": {"type": "str", "choices": ["present", "stopped", "absent"], "default": "present"},
             **dict.fromkeys(("files", "written", "trees", "contents"), paths),
-            **dict.fromkeys(("units", "report_only_units", "users", "settings"), names),
+            **dict.fromkeys(("units", "report_only_units", "released_units", "users", "settings"), names),
             "watched": {"type": "dict", "default": {}},
             "converged": {"type": "str"},
             "declared": {"type": "dict"},
@@ -177,6 +183,7 @@ def main() -> None:
         removal = Removal(record, module.params["role"])
         if module.params["state"] == "present":
             add_entries(record, module.params)
+            removal.give_back(module.params["released_units"])
         elif module.params["state"] == "stopped":
             removal.stop_own_units()
         else:

@@ -50,6 +50,18 @@ class Removal:
         self._stop(triggers)
         self._stop([unit for unit in units if unit not in triggers])
 
+    def give_back(self, units: Sequence[str]) -> None:
+        """Stop third-party units, disable them unless they were enabled before the role, and drop their entries."""
+        for unit in units:
+            now = unit_state(unit)
+            before = self._record.entries["units"].pop(unit, now)
+            for action, is_due in (("stop", now["active"]), ("disable", now["enabled"] and not before["enabled"])):
+                if is_due:
+                    self.done.append(f"{action} {unit}")
+                    if self._applies:
+                        disk.check_output("systemctl", action, unit)
+        self._record.save()
+
     def remove(self) -> None:
         """Undo all recorded changes of the role. An interrupted removal can be run again."""
         self._record.save()

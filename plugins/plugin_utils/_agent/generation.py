@@ -53,6 +53,11 @@ def known_generations(facts: Iterable[Mapping[str, Any]]) -> list[ConfigGenerati
     return [each for fact in facts for each in (fact.get("site") or {}).get("generations", ())]
 
 
+def own_generation(site: Mapping[str, Any]) -> int:
+    """Return the generation of a node's own configuration, which is the first in the list of its section `site`."""
+    return int(next(iter(site.get("generations", ())), {"number": 0})["number"])
+
+
 def _digest(model: Model) -> str:
     on_node = cloud_of(model).on_node or (lambda _vip, _binding: {})
     groups = {

@@ -13,6 +13,7 @@ from .._base.types import Model
 from .._engines import engine_of
 from .bindings import configured_interfaces, routed_networks, vip_interfaces
 from .config import with_former_groups
+from .plan import removed_units
 
 
 def _configured(model: Model, node: str, fact: Mapping[str, Any]) -> set[str]:
@@ -107,9 +108,9 @@ def until_released(config: Mapping[str, Any], model: Model, node: str, fact: Map
 
 
 def has_leftovers(model: Model, node: str, fact: Mapping[str, Any]) -> bool:
-    """Return whether the node needs a cleanup, because the inventory has removed VIPs, groups or interfaces."""
+    """Return whether the node needs a cleanup, because the inventory has removed VIPs, groups or services."""
     wanted = {vip["address"] for group in model["groups"] for vip in group["vips"]}
-    dropped = set(fact.get("vips", ())) - wanted
+    dropped = set(fact.get("vips", ())) - wanted or removed_units(model, fact)
     return bool(dropped or model["absent"] or former_groups(model, fact) or retired(model, node, fact))
 
 

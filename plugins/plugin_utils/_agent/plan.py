@@ -65,11 +65,21 @@ def stale_metrics_files(fact: Mapping[str, Any], inputs: VariableLookup) -> list
     return [path for path in written if path != current or not switch(inputs("vip_agent_metrics"))]
 
 
-def services(model: Model, fact: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the services' units with their drop-ins, and the obsolete files of removed services and checks."""
+def removed_units(model: Model, fact: Mapping[str, Any]) -> list[str]:
+    """Return the units that the cluster controls on the node, and that are no services any more."""
+    site, units = fact.get("site", {}), [service["unit"] for service in model.get("services", ())]
+    # After an interrupted run, config.json may have lost a unit that still has its drop-in.
+    return sorted({*site.get("units", ()), *site.get("controlled_units", ())}.difference(units))
+
+
+def services(model: Model, fact: Mapping[str, Any], is_released: bool) -> dict[str, Any]:
+    """Return the services' units with their drop-ins, and the obsolete files of removed services and checks.
+
+    :param is_released: whether the engine has let go of the removed services. Until then they keep their drop-ins
+    """
     following = [service for service in model.get("services", []) if service["unit"]]
     units = service_units(following)
-    retired = [unit for unit in fact.get("site", {}).get("units", []) if unit not in units]
+    retired = removed_units(model, fact)
     checked = [service["unit"] for service in following if "check" in service]
     return {
         "following": [
@@ -81,8 +91,9 @@ def services(model: Model, fact: Mapping[str, Any]) -> dict[str, Any]:
             for service in following
         ],
         "have_checks": bool(checked),
+        "removed": [f"{unit}.service" for unit in retired],
         "old_files": [
-            *(_DROP_IN.format(unit) for unit in retired),
+            *(_DROP_IN.format(unit) for unit in retired if is_released),
             *(SERVICE_CHECK.format(unit) for unit in (*units, *retired) if unit not in checked),
         ],
     }

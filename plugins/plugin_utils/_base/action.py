@@ -11,10 +11,11 @@ import shlex
 import sys
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from pathlib import Path
 from types import UnionType
 from typing import Any, Literal, get_args, get_origin, is_typeddict
 
-from ansible.constants import LOCALHOST
+from ansible.constants import INVENTORY_IGNORE_EXTS, LOCALHOST
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ansible.module_utils.common.validation import check_type_list
 from ansible.module_utils.parsing.convert_bool import boolean
@@ -198,6 +199,21 @@ class Action(ActionBase):
             # `unsafe=True` only skips the loader's deep copy of the cached data.
             own.update(self._loader.load_from_file(str(file), unsafe=True, **_AS_TEMPLATE))
         self._use({**own, **self.variables, "role_path": str(path), "ansible_search_path": [str(path)]})
+
+    def input_files(self) -> dict[str, str]:
+        """Return the decrypted text of the inventory's files, and of the others that Ansible has read, by path.
+
+        These include the `-e @file`, and the `group_vars` and `host_vars` of the hosts that the task has looked up.
+        """
+        sources = [Path(source) for source in self.variables["ansible_inventory_sources"]]
+        paths = [path for source in sources for path in (source, *source.glob("*")) if not path.name.startswith(".")]
+        paths = [path for path in paths if not path.name.endswith(tuple(INVENTORY_IGNORE_EXTS)) or path in sources]
+        paths += [path for path in map(Path, self._loader._FILE_CACHE) if not path.resolve().is_relative_to(ROLES)]
+        return {
+            str(path): self._loader._get_file_contents(str(path))[0].decode(errors="replace")
+            for path in paths
+            if path.is_file()
+        }
 
     def _use(self, variables: dict[str, Any]) -> None:
         self.variables = self._templar.available_variables = variables

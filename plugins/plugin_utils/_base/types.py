@@ -137,6 +137,8 @@ class Model(TypedDict, total=False):
     unattached: list[ModelVip]
     checks: list[dict[str, Any]]
     services: list[dict[str, Any]]
+    # Each service with `state: absent`, by its unit, or by its name if it has none.
+    absent_services: list[str]
     # Only the kinds of the notification hooks, because their URLs and commands are secrets.
     notify: list[str]
 

@@ -26,7 +26,7 @@ from .notify import parse_hooks
 from .ports import Port, bind, check_capacity, check_ipv6, is_routed, is_unattached, only_of_absent_pods, read_ports
 from .quorum import check_quorum_device
 from .routing import forwarding_of, routing_of
-from .services import parse_services
+from .services import absent_services, parse_services
 from .settings import check_names, check_switches, plain_settings, read_settings
 from .vips import (
     POD_KEYS,
@@ -65,6 +65,7 @@ def build(raw: object, settings: Settings) -> Model:
     services = parse_services(
         settings.services, names, checks, settings.engine, settings.fencing, settings.cloud, problems
     )
+    removed_services = absent_services(settings.services, services, problems)
     elector = parse_elector(settings, checks, services, problems)
     # Include PODs that have no interfaces yet, so that a duplicate id is refused before their interfaces are attached.
     router_ids = virtual_router_ids(vips, all_valid, settings, problems)
@@ -116,6 +117,8 @@ def build(raw: object, settings: Settings) -> Model:
         ],
         "absent": [_as_data(vip, bindings[vip.name]) for vip in vips if vip.state == "absent"],
     }
+    if removed_services:
+        model["absent_services"] = removed_services
     if unattached:
         model["unattached"] = [_as_data(pod, {}) for pod in unattached]
     if settings.quorum_device:

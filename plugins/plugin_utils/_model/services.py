@@ -12,14 +12,15 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from pathlib import PurePosixPath
 from typing import Any
 
-from .._base.problems import Problems, checked_entry, read_entries, read_name, suggest
-from .._base.values import format_value, parse_int, switch, text
+from .._base.problems import Entries, Problems, checked_entry, read_choice, read_entries, read_name, suggest
+from .._base.values import format_value, one_of, parse_int, switch, text
 from .._clouds import cloud_named
 from .._engines import engine_named
 from .._engines.systemd import MAX_TIMEOUT
 from .checks import as_service_check, parse_service_check
 from .commands import check_no_shell
 from .devices import DEVICES
+from .vips import STATES
 
 UNIT = re.compile(r"[A-Za-z0-9:_.\\-]+(@[A-Za-z0-9:_.\\-]+)?")
 AGENT = re.compile(r"ocf:[A-Za-z0-9_-]+:[A-Za-z0-9_.-]+")
@@ -28,7 +29,7 @@ _CLUSTER = ("corosync", "pacemaker", "pcsd", "keepalived", "sshd", "ssh")
 _SECRET = re.compile(r"passw|secret|token|private_?key", re.IGNORECASE)
 # One absolute path. A second one after a space or a comma is a list without its brackets.
 _FILE = re.compile(r"/(?!.*[ ,]/)[^/\x00-\x1f][^\x00-\x1f]*")
-KEYS = ("name", "unit", "agent", "options", "group", "essential", "check", "test", "files", "timeouts")
+KEYS = ("name", "unit", "agent", "options", "group", "essential", "check", "test", "files", "timeouts", "state")
 _OPERATIONS = ("start", "stop", "monitor")
 # A smaller number probably means minutes, and a stop that times out gets the node fenced.
 _MIN_TIMEOUT = 10
@@ -46,21 +47,22 @@ def parse_services(
     cloud: str,
     problems: Problems,
 ) -> list[dict[str, Any]]:
-    """Return the valid services in order, with defaults, and add the errors of the others to `problems`.
+    """Return the valid services that are present, in order and with defaults. Add all errors to `problems`.
 
     :param groups: the VIP groups
     :param checks: the valid health checks
     """
     services: list[dict[str, Any]] = []
-    for label, entry in read_entries(
-        "cloudvip_services", raw, KEYS, f"a list of services, such as [{_EXAMPLE}]", problems
-    ):
+    for label, entry in _entries(raw, problems):
         if not isinstance(entry, Mapping):
             problems.add(label, entry, f"a mapping with the keys name and unit, such as {_EXAMPLE}")
             continue
         before = len(problems.messages)
         required = {"name": "a name of its own, such as name: web"}
         label, given = checked_entry(entry, label, KEYS, required, problems)
+        # The other keys of an absent service may need a group or fencing that the same run removes.
+        if read_choice(f"{label}.state", given.get("state", "present"), STATES, problems) == "absent":
+            continue
         service = {
             "name": read_name(f"{label}.name", given["name"], problems) if "name" in given else None,
             "group": _group(label, given.get("group"), groups, problems),
@@ -84,6 +86,25 @@ def parse_services(
     _refuse_files_on_disks(services, problems)
     _refuse_optional_disks(services, problems)
     return services
+
+
+def absent_services(raw: object, services: Iterable[Mapping[str, Any]], problems: Problems) -> list[str]:
+    """Return the unit of each entry with `state: absent`, or its name if it has no unit.
+
+    :param services: the services that are present. One of them may have the name of an absent unit
+    """
+    present, absent = {service["unit"] or service["name"] for service in services}, []
+    for label, entry in _entries(raw, problems):
+        if isinstance(entry, Mapping) and one_of(entry.get("state"), STATES) == "absent":
+            found = _unit(label, entry.get("unit"), problems) or str(entry.get("name")).lower()
+            if found in present:
+                problems.add(f"{label}.state", "absent", f"one entry for {found}: another one has it present")
+            absent.append(found)
+    return absent
+
+
+def _entries(raw: object, problems: Problems) -> Entries:
+    return read_entries("cloudvip_services", raw, KEYS, f"a list of services, such as [{_EXAMPLE}]", problems)
 
 
 def disk_of(service: Mapping[str, Any]) -> dict[str, str] | None:

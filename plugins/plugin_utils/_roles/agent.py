@@ -52,7 +52,7 @@ class AgentPlanner(RolePlanner):
             ),
             "network": network.plan(model, node, fact, keep_retired=not is_released),
             "new_interfaces": network.new_interfaces(model, node, fact),
-            "services": plan.services(model, fact),
+            "services": plan.services(model, fact, is_released),
             "stale_metrics_files": plan.stale_metrics_files(fact, task.variable),
         }
 

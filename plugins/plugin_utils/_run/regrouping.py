@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 
+from .._agent.generation import own_generation
 from .._base.types import Model, ModelGroup
 from .._engines import engine_of
 
@@ -31,7 +32,7 @@ def forced_moves(model: Model, facts: Facts) -> Iterator[str]:
     claims = [_Claim(node, **claim) for node, fact in facts.items() for claim in fact.get("claims", ())]
     # A node that was absent still has the groups of an earlier run.
     sites = [fact.get("site", {}) for fact in facts.values()]
-    newest = [site for site in sites if _generation(site) == max(map(_generation, sites))]
+    newest = [site for site in sites if own_generation(site) == max(map(own_generation, sites))]
     for group in model["groups"]:
         # Skip the VIPs that an interrupted run has put into the group. Only a run can finish that, and no move.
         placed = {address for site in newest for address in site.get("groups", {}).get(group["name"], ())}
@@ -48,11 +49,6 @@ def forced_moves(model: Model, facts: Facts) -> Iterator[str]:
                     f"{mistake}, but group '{claim.group}' is on {claim.node} and group '{staying.group}' on "
                     f"{staying.node}. A run moves no VIP, so {_remedy(facts[claim.node], claim, staying.node)}"
                 )
-
-
-def _generation(site: Mapping[str, Any]) -> int:
-    """Return the generation of a node's own configuration, which is the first in its list."""
-    return int(next(iter(site.get("generations", ())), {"number": 0})["number"])
 
 
 def _mistake(model: Model, group: ModelGroup, claim: _Claim, vips: list[str]) -> str:

@@ -11,7 +11,7 @@
   register: __vip_agent_status
 
 # Removed VIPs needed their interfaces until the cluster had released them, so the cleanup comes only now.
-- name: Verify | Remove the configuration of interfaces that no VIP needs
+- name: Verify | Remove the configuration of removed services, and of interfaces that no VIP needs
   ansible.builtin.include_tasks: leftovers.yml
   when: __vip_agent_status.has_leftovers
 

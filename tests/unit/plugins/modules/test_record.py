@@ -117,6 +117,25 @@ def node(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Node:
     return Node(tmp_path)
 
 
+@pytest.mark.parametrize("was_enabled", [False, True])
+def test_a_released_unit_is_stopped_and_stays_enabled_only_if_it_was_before(node: Node, was_enabled: bool) -> None:
+    node.unit("db.service", *["enabled"] * was_enabled)
+    node.note("vip_agent", report_only_units=["db.service"])
+    node.unit("db.service", "active", "enabled")
+    running = node.state()
+
+    def release(check: bool) -> list[str]:
+        removal = Removal(Record(check), "vip_agent")
+        removal.give_back(["db.service"])
+        return removal.done
+
+    planned = release(check=True)
+    assert node.state() == running
+    assert (release(check=False), release(check=False)) == (planned, [])
+    assert [path.parent.name for path in node.units.glob("*/db.service")] == ["enabled"] * was_enabled
+    assert not node.at("/var/lib/cloudvip-record").exists()
+
+
 @pytest.mark.parametrize("trigger", ["due.timer", "due.path"])
 def test_uninstalling_stops_a_service_that_its_timer_or_path_unit_starts_meanwhile(node: Node, trigger: str) -> None:
     node.write("vip_agent", {f"/etc/systemd/system/{unit}": "ours" for unit in ("due.service", trigger)})
