@@ -52,6 +52,8 @@
         name: cloudvip.ha.node
         tasks_from: fit
         rolespec_validate: false
+      vars:
+        __node_is_teardown: true
 
     - name: Set the facts of absent nodes from the copies stored on the other nodes
       ansible.builtin.import_tasks: tasks/absent_node_facts.yml

@@ -10,6 +10,7 @@ from typing import Any, Literal
 
 from ..plugin_utils._agent import check_trial
 from ..plugin_utils._base.action import Action
+from ..plugin_utils._base.sealing import unsealed
 from ..plugin_utils._base.types import Model
 
 
@@ -24,8 +25,8 @@ class ActionModule(Action):
         installed: dict[str, Any] | None = None,
     ) -> dict[str, Any]:
         """Return the module's result, and add to its `report` the names of the checks that are new on the node."""
-        # A check's URL may contain a secret. As one `no_log` string, the request stays out of the node's journal.
-        request = json.dumps(check_trial.request(model)).encode("ascii")
+        # A check may contain a secret. As one `no_log` string, the request stays out of the node's journal.
+        request = unsealed(json.dumps(check_trial.request(model)), self.values).encode("ascii")
         result = self.module(
             "cloudvip.ha.check_trial",
             {

@@ -12,7 +12,8 @@ description:
     for each of them.
   - Replaces every file atomically. Creates missing directories with the mode 0755. The files belong to the user who
     runs the module.
-  - Never shows the text of a file that is not world-readable, not even with C(--diff).
+  - Never shows the text of a file that is not world-readable, or of a JSON file that it deletes, not even
+    with C(--diff).
   - Can pack a Python program into a single file, so that no process ever runs a mixture of two versions.
 extends_documentation_fragment: cloudvip.ha.attributes
 options:
@@ -34,10 +35,13 @@ options:
         description: The permissions of the file, in octal.
         type: str
         default: "0644"
+      reader:
+        description: Internal to the collection. If this user exists, the file gets the user's primary group.
+        type: str
       hidden_keys:
         description:
-          - The diff normally hides a file that is not world-readable. With this option, it shows such a JSON file
-            without the values of these top-level keys.
+          - The diff shows this JSON file without the values of these keys, at any depth. That also holds for a file
+            that is not world-readable, which the diff would hide.
         type: list
         elements: str
         version_added: "0.4.0"
@@ -131,13 +135,13 @@ from typing import Any, Dict, Iterable, List, NamedTuple, Optional, Set, Tuple
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._program import Program, pack, packed
-from ..module_utils._record.disk import write
+from ..module_utils._record.disk import group_of, lacks_group_of, write
 from ..module_utils._record.store import Record
 from ..module_utils._unexpected import run_module
 
 _UMASK = 0o022
 _KEPT = "__pycache__"
-_HIDDEN = "(the {} text is not shown, because not everybody may read this file)\n"
+_HIDDEN = "(the {} text is not shown, because it may contain a secret)\n"
 _PROGRAM_MODE = 0o644
 
 
@@ -197,23 +201,26 @@ def _diff(path: str, before: str, after: str) -> Dict[str, str]:
 def _file_diff(
     path: Path, before: Optional[File], after: Optional[File], hidden_keys: Optional[List[str]]
 ) -> Dict[str, str]:
-    if all(file.mode & stat.S_IROTH for file in (before, after) if file):
+    # An earlier version may have left a secret in a world-readable JSON file.
+    is_private = hidden_keys is not None or (after is None and path.suffix == ".json")
+    if not is_private and all(file.mode & stat.S_IROTH for file in (before, after) if file):
         return _diff(str(path), before.text if before else "", after.text if after else "")
     return _diff(str(path), _private_text(before, "old", hidden_keys), _private_text(after, "new", hidden_keys))
 
 
 def _private_text(file: Optional[File], age: str, hidden_keys: Optional[List[str]]) -> str:
-    """Return the diff text of a file that is not world-readable: its JSON without `hidden_keys`, or a placeholder."""
+    """Return the diff text of a file that may have secrets: its JSON without `hidden_keys`, or a placeholder."""
     if file is None:
         return ""
+
+    def hide(found: Dict[str, Any]) -> Dict[str, Any]:
+        return {key: "(not shown)" if key in (hidden_keys or ()) else value for key, value in found.items()}
+
     try:
-        data = None if hidden_keys is None else json.loads(file.text)
+        data = None if hidden_keys is None else json.loads(file.text, object_hook=hide)
     except ValueError:
         data = None
-    if hidden_keys is None or not isinstance(data, dict):
-        return _HIDDEN.format(age)
-    shown = {key: "(not shown)" if key in hidden_keys else value for key, value in data.items()}
-    return json.dumps(shown, indent=2, sort_keys=True) + "\n"
+    return json.dumps(data, indent=2, sort_keys=True) + "\n" if isinstance(data, dict) else _HIDDEN.format(age)
 
 
 def _program_summary(parts: Dict[str, str]) -> str:
@@ -253,7 +260,8 @@ def _apply(module: AnsibleModule) -> Tuple[List[Path], List[Dict[str, str]]]:
         for entry in module.params["programs"]
     }
     record = Record(module.check_mode) if module.params["record"] else None
-    written = [path for path, file in wanted.items() if current(path) != file]
+    readers = {Path(entry["path"]): entry["reader"] for entry in module.params["files"]}
+    written = [path for path, file in wanted.items() if current(path) != file or lacks_group_of(readers[path], path)]
     stale = {
         path: Path(top) for top in module.params["exact"] for path in unexpected_files(Path(top), {*wanted, *programs})
     }
@@ -273,7 +281,7 @@ def _apply(module: AnsibleModule) -> Tuple[List[Path], List[Dict[str, str]]]:
         if record:
             _add_to_record(record, module.params["record"], module.params["exact"], data)
         for path in (*built, *written):
-            write(path, data[path], wanted[path].mode if path in wanted else _PROGRAM_MODE)
+            write(path, data[path], wanted[path].mode if path in wanted else _PROGRAM_MODE, group_of(readers.get(path)))
         for path, top in stale.items():
             remove(path, top)
         for path in absent:
@@ -294,6 +302,7 @@ def main() -> None:
                     "path": {"type": "path", "required": True},
                     "content": {"type": "raw", "required": True},
                     "mode": {"type": "str", "default": "0644"},
+                    "reader": {"type": "str"},
                     "hidden_keys": {"type": "list", "elements": "str", "no_log": False},
                 },
             },

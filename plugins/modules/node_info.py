@@ -37,6 +37,10 @@ options:
     type: list
     elements: path
     default: []
+  readers:
+    description: Internal to the collection. By the path of a file, the user whose primary group it should have.
+    type: dict
+    default: {}
   unwanted:
     description: Internal to the collection. Files that are to be deleted if a role has written them.
     type: list
@@ -113,6 +117,11 @@ checksums:
   description: The C(sha256) and C(mode) of each of O(checksums). Null if it does not exist, empty if it is no file.
   returned: success
   type: dict
+unreadable:
+  description: The files of O(readers) that have another group.
+  returned: success
+  type: list
+  elements: str
 leftovers:
   description: The files of O(unwanted) that exist and that a role has written.
   returned: success
@@ -149,6 +158,7 @@ from typing import Any, Dict, List, Optional, Sequence
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._program import installed
+from ..module_utils._record.disk import lacks_group_of
 from ..module_utils._record.store import Record, converged, has_user
 from ..module_utils._unexpected import run_module
 
@@ -225,6 +235,7 @@ def main() -> None:
             "files": {"type": "list", "elements": "path", "default": []},
             "settings": {"type": "list", "elements": "str", "default": []},
             "checksums": {"type": "list", "elements": "path", "default": []},
+            "readers": {"type": "dict", "default": {}},
             "unwanted": {"type": "list", "elements": "path", "default": []},
             "programs": {"type": "dict", "default": {}},
             "users": {"type": "list", "elements": "str", "default": []},
@@ -265,6 +276,7 @@ def main() -> None:
         files=texts(module.params["files"]),
         in_force=set(settings) <= set(sysctl_output.splitlines()),
         checksums={path: checksum(Path(path)) for path in module.params["checksums"]},
+        unreadable=[path for path, user in module.params["readers"].items() if lacks_group_of(user, Path(path))],
         leftovers=leftovers(module.params["unwanted"]),
         programs={path: installed(Path(path), python) for path, python in module.params["programs"].items()},
         file_states={unit: found.get("UnitFileState", "") for unit, found in zip(units, paragraphs(shown, "="))},

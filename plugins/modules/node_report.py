@@ -131,6 +131,9 @@ def known_secrets() -> Set[str]:
         for file in local(pattern).parent.glob(os.path.basename(pattern)):
             with contextlib.suppress(OSError, ValueError):
                 found.update(secrets_in(variable, json.loads(file.read_text(encoding="utf-8"))))
+    with contextlib.suppress(ValueError, KeyError, TypeError, AttributeError):
+        for test in json.loads(read("/etc/cloudvip/config.json")["stdout"])["site"]["tests"].values():
+            found.update(secrets_in("cloudvip_services[0].test", test))
     with contextlib.suppress(ElementTree.ParseError):
         for parameters in resource_parameters(run(["cibadmin", "--query"], _QUERY_SECONDS)["stdout"]):
             found.update(secrets_in("cloudvip_services[0].options", parameters))

@@ -5,10 +5,12 @@
 
 import hashlib
 import os
+import pwd
 import shutil
 import subprocess
 from contextlib import suppress
 from pathlib import Path
+from typing import Optional
 
 
 def local(path: str) -> Path:
@@ -53,12 +55,25 @@ def tree_digest(path: Path) -> str:
     return digest(b"".join(os.fsencode(file) + content(file) for file in files))
 
 
-def write(path: Path, data: bytes, mode: int) -> None:
+def group_of(user: Optional[str]) -> int:
+    """Return the ID of a user's primary group; -1, which leaves a file's group alone, if there is no such user."""
+    with suppress(KeyError):
+        return pwd.getpwnam(user or "").pw_gid
+    return -1
+
+
+def lacks_group_of(user: Optional[str], path: Path) -> bool:
+    """Return whether a user and a file exist, and the file has another group than the user's primary one."""
+    return path.exists() and group_of(user) not in (-1, path.stat().st_gid)
+
+
+def write(path: Path, data: bytes, mode: int, group: int = -1) -> None:
     """Replace a file atomically. The temporary file is never more readable than `mode` allows."""
     path.parent.mkdir(parents=True, exist_ok=True)
     temporary = _temporary_path(path)
     with open(os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_EXCL, mode), "wb") as file:
         try:
+            os.fchown(file.fileno(), -1, group)
             file.write(data)
             file.flush()
             # The umask may have cleared bits of the mode.

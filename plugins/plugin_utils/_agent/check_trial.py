@@ -16,6 +16,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
+from ...module_utils._sealed import sealed_checks
 from .._base.paths import ROLES
 from .._base.types import Model
 from .._engines import engine_of
@@ -26,7 +27,7 @@ Reports = Mapping[str, Mapping[str, Any]]
 
 _LIBRARY = ROLES / "vip_agent" / "files" / "lib"
 _MODULES = (
-    *(f"cloudvip/base/{name}" for name in ("__init__", "clock", "config", "crash", "model")),
+    *(f"cloudvip/base/{name}" for name in ("__init__", "arguments", "clock", "config", "crash", "model")),
     *(f"cloudvip/base/{name}" for name in ("fapolicyd", "process", "state", "systemd")),
     "cloudvip/__init__",
     *(f"cloudvip/core/{name}" for name in ("__init__", "automounts", "checks", "disks")),
@@ -97,7 +98,7 @@ def request(model: Model) -> dict[str, Any]:
 def new_checks(model: Model, installed: Mapping[str, Any]) -> list[str]:
     """Return the names of the health checks that are new or changed on a node; all of them if their user changes."""
     known = installed.get("checks", []) if installed.get("user", "root") == request(model)["user"] else []
-    return [check["name"] for check in model.get("checks", ()) if check not in known]
+    return [check["name"] for check in sealed_checks(model.get("checks", ())) if check not in sealed_checks(known)]
 
 
 def _units(model: Model) -> dict[str, Mapping[str, Any]]:

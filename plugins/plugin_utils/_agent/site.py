@@ -11,6 +11,7 @@ import json
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
+from ...module_utils._sealed import sealed_checks
 from ...module_utils._secrets import masked
 from .._base.paths import ROLES
 from .._base.settings import TABLE
@@ -133,7 +134,7 @@ def site_changes(model: Model, nodes: Mapping[str, Mapping[str, Any]]) -> list[s
         ]
         if known.get("program") != agent_fingerprint():
             changes.append(f"{name} has the program of another version of this playbook")
-        if model["checks"] != nodes[name].get("health_checks", {}).get("checks", []):
+        if sealed_checks(model["checks"]) != sealed_checks(nodes[name].get("health_checks", {}).get("checks", [])):
             changes.append(f"cloudvip_checks differs from the checks of {name}")
     return changes
 

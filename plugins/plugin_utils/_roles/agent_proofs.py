@@ -15,6 +15,7 @@ from .._agent import check_trial, trial
 from .._agent.network import has_leftovers
 from .._base.action import Action
 from .._base.problems import RefusalError
+from .._base.sealing import unsealed
 from .._base.types import Model
 from .._clouds.command import SCRIPT
 from .._reports import takeover
@@ -116,13 +117,14 @@ def review_checks_without_services(task: Action, *, model: Model, registered: st
     return {}
 
 
-def review_service_checks(task: Action, *, model: Model, registered: str) -> Result:
-    """Refuse service checks that failed when the engine ran them. Return the `files` that activate the checks."""
+def enable_service_checks(task: Action, *, model: Model, registered: str) -> Result:
+    """Refuse service checks that failed when the engine ran them. Otherwise write the files that activate them."""
     review = check_trial.review_by_engine(model, _check_reports(task, model, registered, task.node))
     # In check mode, the engine has not run the checks, so refuse nothing and only predict the files.
     if review.refusals and not task.check_mode:
         raise RefusalError("\n".join(review.refusals))
-    return {"files": review.files}
+    files = [{**file, "content": unsealed(file["content"], task.values)} for file in review.files]
+    return task.module("cloudvip.ha.files", {"files": files, "record": "vip_agent"})
 
 
 def _check_reports(task: Action, model: Model, registered: str, node: str) -> dict[str, Any]:
@@ -205,7 +207,7 @@ FUNCTIONS = (
     try_configuration,
     review_checks_before_run,
     review_checks_without_services,
-    review_service_checks,
+    enable_service_checks,
     run_doctor,
     verify_node,
     compare_statuses,

@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 from .._base.problems import RefusalError
 from .._base.values import switch
 
-_KEYS = ("src", "dest", "mode", "wanted", "when", "vars", "hidden_keys")
+_KEYS = ("src", "dest", "mode", "wanted", "when", "vars", "hidden_keys", "reader")
 
 
 class Files(NamedTuple):
@@ -32,7 +32,7 @@ def rendered(entries: Iterable[Mapping[str, Any]], render: Callable[..., str]) -
     - `vars`: more variables for this template
     - `wanted`: if false, delete the file, provided that a role has written it
     - `when`: if false, leave the file as it is
-    - `hidden_keys`: passed on to the module `files`
+    - `hidden_keys`, `reader`: passed on to the module `files`
     """
     found = Files([], [])
     for entry in entries:
@@ -47,7 +47,7 @@ def rendered(entries: Iterable[Mapping[str, Any]], render: Callable[..., str]) -
             found.absent.extend(paths)
         elif paths:
             content = render(entry["src"], entry["vars"]) if "vars" in entry else render(entry["src"])
-            options = {"mode": "0644", **{key: entry[key] for key in ("mode", "hidden_keys") if key in entry}}
+            options = {"mode": "0644", **{key: entry[key] for key in ("mode", "hidden_keys", "reader") if key in entry}}
             found.files.extend({"path": path, "content": content, **options} for path in paths)
     return found
 

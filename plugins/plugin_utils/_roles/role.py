@@ -143,12 +143,14 @@ class RolePlanner:
 
 def compare(task: Action, declarations: Sequence[Declaration]) -> list[Drift]:
     """Return the node's drift from each declaration, using one call of `node_info`. Raises RefusalError."""
+    files = [file for each in declarations for file in each.files.files]
     found = task.module_or_refuse(
         "cloudvip.ha.node_info",
         {
             "roles": [each.role for each in declarations],
             "package_manager": "auto" if any(each.packages for each in declarations) else None,
-            "checksums": [MAINTENANCE_FILE, *(file["path"] for each in declarations for file in each.files.files)],
+            "checksums": [MAINTENANCE_FILE, *(file["path"] for file in files)],
+            "readers": {file["path"]: file["reader"] for file in files if "reader" in file},
             "unwanted": [path for each in declarations for path in each.files.absent],
             "programs": {each.program["path"]: each.program["python"] for each in declarations if each.program},
             "units": sorted({unit for each in declarations for unit in (*each.units, *each.stopped_units)}),
@@ -167,6 +169,7 @@ def file_differs(path: str) -> str:
 def _drift(wanted: Declaration, found: Mapping[str, Any], is_assumed: bool) -> Drift:
     files = [file["path"] for file in wanted.files.files]
     paths = differing(wanted.files.files, found["checksums"])
+    paths += [path for path in files if path in found["unreadable"] and path not in paths]
     paths += [path for path in wanted.files.absent if path in found["leftovers"]]
     if program := wanted.program:
         files.append(program["path"])

@@ -9,6 +9,7 @@ import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Any
 
+from ...module_utils._sealed import sealed_checks
 from .._agent.network import taken_over
 from .._agent.site import ocf_services, routing_summary, service_digests, vip_mtus, vip_ports
 from .._base.types import Model
@@ -119,7 +120,9 @@ def _settings(model: Model, facts: Data) -> Iterator[str]:
     units = [service["unit"] for service in model.get("services", ()) if service["unit"]]
     yield from _listed("service", [*site.get("units", ()), *site.get("agents", ())], [*units, *ocf_services(model)])
     yield from _service_settings(site.get("services", ()), service_digests(model))
-    had, wanted = (_by_name(source.get("checks", ())) for source in (facts.get("health_checks") or {}, model))
+    had, wanted = (
+        _by_name(sealed_checks(each.get("checks", ()))) for each in (facts.get("health_checks") or {}, model)
+    )
     yield from _listed("health check", had, wanted)
     yield from (f"health check {name} changed" for name in wanted if had.get(name, wanted[name]) != wanted[name])
     had_device, wanted_device = (filter(None, [source.get("quorum_device")]) for source in (site, model))

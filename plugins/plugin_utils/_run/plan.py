@@ -11,6 +11,7 @@ from typing import Any
 from .._agent.network import loses_zones, reboot_warnings
 from .._agent.site import agent_fingerprint, site_changes
 from .._base.action import Action
+from .._base.sealing import unsealed_model
 from .._base.types import Model
 from .._inventory.inputs import facts_of
 from .._reports.nodes import vip_unsettled
@@ -43,7 +44,7 @@ def plan_run(task: Action) -> dict[str, Any]:
         if roles := roles_with_work(model, surveys):
             work.update(dict.fromkeys(nodes, roles))
             drift = [reason for survey in surveys.values() for reason in survey["work"].get("vip_agent", ())]
-            lines += changes(model, facts, agent_fingerprint(), drift)
+            lines += changes(unsealed_model(model, nodes[host]), facts, agent_fingerprint(), drift)
             losing_zones += [node for node, fact in facts.items() if loses_zones(model, node, fact)]
             if only_vips_differ(model, surveys, facts_of(model["nodes"], task.hostvars, {})):
                 short_path += nodes

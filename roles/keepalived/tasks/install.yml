@@ -26,19 +26,9 @@
     files:
       - /etc/keepalived/keepalived.conf
       - /etc/keepalived/keepalived.conf.dist
-    users: ["{{ __keepalived_user }}"]
-  register: __keepalived_recorded
 
-# The health checks run unprivileged. This user owns no file, because only root may be able to change the scripts that keepalived runs.
 - name: Install | Create the user that runs the health checks
-  ansible.builtin.user:
-    name: "{{ __keepalived_user }}"
-    comment: Runs the checks of keepalived
-    system: true
-    create_home: false
-    home: /nonexistent
-    shell: /usr/sbin/nologin
-  when: __keepalived_recorded.missing_users | length > 0
+  ansible.builtin.import_tasks: check_user.yml
 
 - name: Install | Copy a keepalived.conf that this role has not written to keepalived.conf.dist
   ansible.builtin.copy:

@@ -6,14 +6,9 @@
     model: "{{ vip_agent_model }}"
   register: __vip_agent_engine_trial
 
-- name: Service_checks | Refuse new service checks that fail
+- name: Service_checks | Enable the new service checks, unless one has failed
   cloudvip.ha.call:
-    function: review_service_checks
+    function: enable_service_checks
+    runs: [cloudvip.ha.files]
     model: "{{ vip_agent_model }}"
     registered: __vip_agent_engine_trial
-  register: __vip_agent_accepted
-
-- name: Service_checks | Enable the service checks that have passed
-  cloudvip.ha.files:
-    record: vip_agent
-    files: "{{ __vip_agent_accepted.files }}"

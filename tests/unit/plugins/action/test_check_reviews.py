@@ -32,7 +32,8 @@ def test_services_stopped_to_try_a_health_check_are_started_again_if_it_fails_on
 def test_a_services_health_check_is_installed_only_if_it_passes_on_the_node_that_runs_the_service(monkeypatch):
     def review(problem):
         task = with_reports(monkeypatch, vr1={"tried": {}}, vr2={"tried": {"web": problem}})
-        return task.act(function="review_service_checks", model=MODEL, registered="tried")
+        task.module = lambda _name, options: options
+        return task.act(function="enable_service_checks", model=MODEL, registered="tried")
 
     assert len(review("")["files"]) == 1
     with pytest.raises(RefusalError, match="fails on vr2: refused"):

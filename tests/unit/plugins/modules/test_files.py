@@ -361,3 +361,16 @@ def test_the_diff_of_a_json_file_omits_the_values_of_the_keys_in_hidden_keys(tmp
 
     assert '"vips": 2' in diff["after"]
     assert "canary" not in str(diff)
+
+
+@pytest.mark.parametrize("mode", ["0640", "0644", None])
+def test_the_diff_hides_a_secret_that_an_earlier_version_left_world_readable(tmp_path: Path, mode: str | None) -> None:
+    path = tmp_path / "checks.json"
+    path.write_text('{"checks": [{"name": "db", "command": "/bin/ask -pold-canary"}]}')
+    path.chmod(0o644)
+    entry = {"path": str(path), "content": '{"checks": []}', "mode": mode, "hidden_keys": ["command"]}
+
+    (diff,) = run_module({"files": [entry]} if mode else {"files": [], "absent": [str(path)]})["diff"]
+
+    assert "canary" not in str(diff)
+    assert ('"name": "db"' in diff["before"]) == bool(mode)

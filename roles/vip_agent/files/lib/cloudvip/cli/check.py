@@ -3,6 +3,7 @@
 
 import argparse
 import json
+import os
 from typing import Sequence, TextIO
 
 from cloudvip.base.config import ConfigError
@@ -17,6 +18,9 @@ def run(arguments: Sequence[str], output: TextIO, errors: TextIO) -> int:
     )
     options = parser.parse_args(list(arguments))
     name = options.name
+    if os.path.exists(options.file) and not os.access(options.file, os.R_OK):
+        errors.write(f"cloudvip: this needs root, because the checks in {options.file} may contain a password\n")
+        return 1
     try:
         checks = {check.name: check for check in load(options.file)}
     except ConfigError as error:

@@ -158,12 +158,12 @@ def _script(reader: Reader) -> _Run:
         raise reader.error("command", "an absolute path and arguments, with quotes in pairs") from None
 
     def run(seconds: float) -> str:
-        from cloudvip.base import process
+        from cloudvip.base import arguments, process
 
         try:
             process.run(argv, timeout=seconds, session=True)
         except process.ProcessError as error:
-            return " ".join(str(error).split())[:_MAX_OUTPUT]
+            return " ".join(arguments.masked(str(error), argv).split())[:_MAX_OUTPUT]
         return ""
 
     return run
@@ -232,7 +232,8 @@ def run_checks_as_user(checks: Sequence[Check], seconds: float = math.inf) -> Di
         return run_checks(checks, seconds)
     import pwd
 
-    # Script checks need this module. Load it now, because only root can read the open archive.
+    # Script checks need these modules. Load them now, because only root can read the open archive.
+    importlib.import_module("cloudvip.base.arguments")
     importlib.import_module("cloudvip.base.process")
 
     try:

@@ -9,7 +9,7 @@ import shutil
 from functools import partial
 from typing import Dict, List, Mapping, NamedTuple, Sequence
 
-from cloudvip.base import process
+from cloudvip.base import arguments, process
 from cloudvip.base.systemd import PATH
 from cloudvip.core.checks import TIMED_OUT, Check, run_checks
 from cloudvip.core.disks import Disk
@@ -54,10 +54,10 @@ def _judge(test: ServiceTest, seconds: float) -> str:
         error = _run(["sh", "-c", _WITH_VIPS, " ".join(test.addresses), *argv], seconds)
         # Any other error may come from the lack of a network.
         if os.strerror(errno.EADDRNOTAVAIL) in error:
-            return error[:_MAX_OUTPUT]
+            return arguments.masked(error, argv)[:_MAX_OUTPUT]
     paths = re.findall(r"(?<![\w./])/[^\s\"'`:;,()]+", f"{error} {test.command}")
     lacking = [disk.directory for disk in test.disks if any(map(disk.contains, paths))] or vips
-    return f"{INCONCLUSIVE} {lacking[0]}" if error and lacking else error[:_MAX_OUTPUT]
+    return f"{INCONCLUSIVE} {lacking[0]}" if error and lacking else arguments.masked(error, argv)[:_MAX_OUTPUT]
 
 
 def _run(argv: Sequence[str], seconds: float) -> str:

@@ -13,7 +13,7 @@ import shlex
 import shutil
 from typing import Any, Callable, Dict, List, Mapping, NamedTuple, Optional, TextIO, Tuple
 
-from cloudvip.base import crash, process
+from cloudvip.base import arguments, crash, process
 from cloudvip.base.clock import Clock
 from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.log import Log
@@ -111,7 +111,8 @@ class HookSender:
             process.run(shlex.split(command), data, _COMMAND_TIMEOUT, session=True, environment=environment)
         except process.ProcessError as error:
             # Mask credentials: the command's error output may contain the proxy URL with its password.
-            raise process.ProcessError(re.sub(r"[^\s/'\"=]+:[^\s/]*@", "...@", str(error))) from None
+            text = re.sub(r"[^\s/'\"=]+:[^\s/]*@", "...@", str(error))
+            raise process.ProcessError(arguments.masked(text, shlex.split(command))) from None
 
     def _post(self, url: str, event: Mapping[str, Any]) -> None:
         from cloudvip.base.proxy import post
