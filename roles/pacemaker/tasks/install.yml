@@ -30,9 +30,10 @@
 - name: Install | Warn that fencing is off
   ansible.builtin.debug:
     msg: >-
-      Fencing is off (stonith-enabled=false), as cloudvip_fencing is 'none': a node that does not answer is not switched off. That is sound for
-      VIPs. It is not for anything that must not run twice, such as a disk or a database.
+      Fencing is off (stonith-enabled=false), as cloudvip_fencing is 'none': a node that does not answer is not switched off. So a service of
+      cloudvip_services may run twice. Switch fencing on for one that must not, such as a database.
   when:
+    - pacemaker_model.services | default([]) is truthy
     - pacemaker_fencing == 'none'
     - inventory_hostname == __pacemaker_first_node
     - __pacemaker_installed is changed
