@@ -92,6 +92,11 @@ ansible_facts:
           type: list
           elements: str
           sample: [systemd-networkd]
+        boot_addresses:
+          description: The further static addresses that the interfaces get at boot, each with its place in the
+            network configuration.
+          returned: if there are any
+          type: dict
         health_checks:
           description: The health checks that are in effect, the content of C(/etc/cloudvip/checks.json).
           type: dict
@@ -225,7 +230,7 @@ from typing import Any, Mapping
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils import _host, _instance_metadata, _l2, _openstack_server
+from ..module_utils import _boot_addresses, _host, _instance_metadata, _l2, _openstack_server
 from ..module_utils._unexpected import run_module
 
 # The defaults for each cloud's metadata service: URL, timeout in seconds, retries and HTTP headers. OpenStack gets no
@@ -262,12 +267,17 @@ def main() -> None:
                 )
         else:
             fact = _instance_metadata.gather(_metadata(module.params), host)
+        own = {each["interface"]: each["private_ip"] for each in fact["vnics"]}
+        static = _boot_addresses.read(host, own, _host.run_program)
     except (_instance_metadata.MetadataError, _host.NodeError) as error:
         module.fail_json(msg=str(error))
     else:
         claims = _host.claims()
         if claims:
             fact["claims"] = claims
+        further = {address: place for address, place in static.items() if address not in own.values()}
+        if further:
+            fact["boot_addresses"] = further
         module.exit_json(changed=False, ansible_facts={"cloudvip_vnic": fact})
 
 

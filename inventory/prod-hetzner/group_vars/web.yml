@@ -15,7 +15,7 @@ cloudvip_command_secrets:
 # UDP between them for Pacemaker, and has no rule that could admit keepalived's VRRP.
 cloudvip_engine: pacemaker                # or keepalived
 
-# Create each floating IP first, and do not configure it on the servers:
+# Create each floating IP first. The cluster puts it on the holder:
 #   hcloud floating-ip create --type ipv4 --home-location fsn1 --name shop
 cloudvip_vips:
   - name: shop

@@ -18,6 +18,7 @@ from .._inventory import clusters, conflicts, inputs, review
 from .._inventory.role_inputs import role_input_problems
 from .._model import absence
 from .._model.routing import unnamed_forwarding
+from .._model.static_vips import static_vips
 
 Result = dict[str, Any]
 
@@ -166,6 +167,8 @@ def predict_model(task: Action) -> Result:
     # A teardown applies none of the settings, so it does not matter which of them the inventory omits.
     if not task.variable("__node_is_teardown"):
         problems += result.get("omissions", [])
+        if "model" in result:
+            problems += static_vips(result["model"], inputs.facts_of(cluster.nodes, task.hostvars, {}))
     inputs.refuse([*_conflicts(task, cluster.nodes), *problems, *_router_conflicts(task)])
     return result
 

@@ -101,6 +101,23 @@ def test_vips_in_two_subnets_do_not_make_routers_by_themselves(
     assert ("write `cloudvip_forwarding: none`" in played.output) is is_refused
 
 
+@pytest.mark.parametrize(
+    ("address", "variables", "is_refused"),
+    [("192.0.2.6", {}, True), ("192.0.2.7", {}, False), ("192.0.2.6", {"__node_is_teardown": True}, False)],
+)
+def test_a_vip_in_a_nodes_network_configuration_is_refused(
+    tmp_path: Path, address: str, variables: dict[str, Any], is_refused: bool
+) -> None:
+    pair = cluster("a", "pacemaker", 1, {})
+    pair["hosts"]["a2"]["test_vnic"]["boot_addresses"] = {address: "/etc/systemd/network/a.network"}
+    pair["vars"] |= variables
+
+    played = play_role(tmp_path, pair, entries=("fit",))
+
+    assert played.good is not is_refused, played.output
+    assert ("a2 has it in /etc/systemd/network/a.network" in played.output) is is_refused
+
+
 def test_two_clusters_with_the_same_vip_and_empty_instance_ids_are_no_conflict(tmp_path: Path) -> None:
     # With keepalived, the second cluster would get the ID 110 too. Two networks may have the same address.
     blue, green = cluster("a", "keepalived", 1, {"main": 110}), cluster("b", "pacemaker", 8, {})

@@ -18,17 +18,18 @@ from tests.unit.plugins.modules.conftest import Run
 def host(monkeypatch: pytest.MonkeyPatch) -> None:
     """A node without interfaces."""
     monkeypatch.setattr(_host, "read_host", lambda: HOST)
+    monkeypatch.setattr(_host, "run_program", lambda _: "")
 
 
 @pytest.mark.parametrize("check", [False, True])
 def test_the_module_returns_the_cloudvip_vnic_fact_and_reports_no_change(
     run: Run, monkeypatch: pytest.MonkeyPatch, check: bool
 ) -> None:
-    monkeypatch.setattr(_instance_metadata, "gather", lambda *_: {"region": "r"})
+    monkeypatch.setattr(_instance_metadata, "gather", lambda *_: {"region": "r", "vnics": []})
 
     answer = run(vnic_facts.main, check=check)
 
-    assert answer["ansible_facts"] == {"cloudvip_vnic": {"region": "r"}}
+    assert answer["ansible_facts"] == {"cloudvip_vnic": {"region": "r", "vnics": []}}
     assert answer["changed"] is False
 
 
@@ -87,3 +88,12 @@ def test_the_instance_id_of_an_openstack_server_is_its_uuid(
     fact = answer["ansible_facts"]["cloudvip_vnic"]
     assert (fact["instance_id"], fact["tenancy_id"]) == ("uuid", "project")
     assert warnings == []
+
+
+@pytest.mark.usefixtures("server")
+def test_the_fact_has_the_static_addresses_beside_an_interfaces_own(run: Run, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(_host, "run_program", lambda _: "eth0 10.0.0.11\neth0:1 10.0.0.50\n")
+
+    fact = run(vnic_facts.main, cloud="none")["ansible_facts"]["cloudvip_vnic"]
+
+    assert list(fact["boot_addresses"]) == ["10.0.0.50"]
