@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import inspect
 import re
 import shlex
@@ -15,7 +16,7 @@ from pathlib import Path
 from types import UnionType
 from typing import Any, Literal, get_args, get_origin, is_typeddict
 
-from ansible.constants import INVENTORY_IGNORE_EXTS, LOCALHOST
+from ansible.constants import LOCALHOST
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ansible.module_utils.common.validation import check_type_list
 from ansible.module_utils.parsing.convert_bool import boolean
@@ -200,20 +201,24 @@ class Action(ActionBase):
             own.update(self._loader.load_from_file(str(file), unsafe=True, **_AS_TEMPLATE))
         self._use({**own, **self.variables, "role_path": str(path), "ansible_search_path": [str(path)]})
 
-    def input_files(self) -> dict[str, str]:
-        """Return the decrypted text of the inventory's files, and of the others that Ansible has read, by path.
+    def loaded_files(self) -> list[str]:
+        """Return the paths of the YAML files outside of our roles that Ansible has read and cached.
 
-        These include the `-e @file`, and the `group_vars` and `host_vars` of the hosts that the task has looked up.
+        Among them are each `-e @file`, and the `group_vars` and `host_vars` of the hosts that the task has looked up.
         """
-        sources = [Path(source) for source in self.variables["ansible_inventory_sources"]]
-        paths = [path for source in sources for path in (source, *source.glob("*")) if not path.name.startswith(".")]
-        paths = [path for path in paths if not path.name.endswith(tuple(INVENTORY_IGNORE_EXTS)) or path in sources]
-        paths += [path for path in map(Path, self._loader._FILE_CACHE) if not path.resolve().is_relative_to(ROLES)]
-        return {
-            str(path): self._loader._get_file_contents(str(path))[0].decode(errors="replace")
-            for path in paths
-            if path.is_file()
-        }
+        cached = map(str, getattr(self._loader, "_FILE_CACHE", ()))
+        return [path for path in cached if not Path(path).resolve().is_relative_to(ROLES)]
+
+    def file_text(self, path: str) -> str:
+        """Return the text of a file on the controller, decrypted if it is a vault. Empty if it cannot be read."""
+        with contextlib.suppress(OSError, AnsibleError):
+            text = Path(path).read_text(encoding="utf-8-sig", errors="replace")
+            if not text.startswith("$ANSIBLE_VAULT"):
+                return text
+            lookups = self._shared_loader_obj.lookup_loader
+            lookup = lookups.get("ansible.builtin.file", loader=self._loader, templar=self._templar)
+            return str(lookup.run([path], self.variables)[0])
+        return ""
 
     def _use(self, variables: dict[str, Any]) -> None:
         self.variables = self._templar.available_variables = variables

@@ -61,6 +61,17 @@ def unreadable_variables(sources: Iterable[str], groups: Mapping[str, Sequence[s
     return [problem for path in paths if os.path.exists(path) for problem in _unreadable(path)]
 
 
+def host_files(sources: Iterable[str]) -> Iterator[str]:
+    """Yield the paths of the YAML, JSON and INI files in which the inventories list their hosts."""
+    for source in sources:
+        if os.path.isdir(source):
+            names = (name for name in sorted(os.listdir(source)) if not name.startswith((".", *VARIABLE_DIRECTORIES)))
+            paths = (Path(source, name) for name in names)
+            yield from host_files(str(path) for path in paths if path.suffix in ("", ".ini", *EXTENSIONS))
+        elif os.path.isfile(source):
+            yield source
+
+
 def _names(sources: Iterable[str]) -> str:
     return ", ".join(sources) or "inventory"
 
