@@ -18,6 +18,7 @@ from typing import Any, Dict, FrozenSet, List, Mapping, NamedTuple, Optional, Se
 from . import _persistence
 from ._persistence import Persistence, Run
 from ._record.store import Record
+from ._sealed import sealed_checks, sealed_site
 
 CONFIG_FILE = "/etc/cloudvip/config.json"
 
@@ -230,7 +231,7 @@ def _site(config: Mapping[str, Any]) -> Dict[str, Any]:
     That state is the VIPs, their groups (including former ones that still need cleanup), the configuration's
     generations, whether the router service is installed, and the metrics files and drop-ins in the node's record.
     """
-    site = dict(config.get("site", {}))
+    site = sealed_site(config.get("site", {}))
     if site:
         groups = {name: [vip["address"] for vip in group["vips"]] for name, group in config.get("groups", {}).items()}
         for name, left in config.get("former_groups", {}).items():
@@ -312,8 +313,12 @@ def default_route_interface(text: str) -> Optional[str]:
 
 
 def health_checks(path: str = CHECKS_FILE) -> Dict[str, Any]:
-    """Return the health checks that are configured on the node. Empty if their file cannot be read."""
-    return _json_object(path)
+    """Return the health checks that are configured on the node, sealed. Empty if their file cannot be read."""
+    found = _json_object(path)
+    try:
+        return {**found, "checks": sealed_checks(found["checks"])}
+    except (KeyError, TypeError):
+        return {}
 
 
 def _json_object(path: str) -> Dict[str, Any]:

@@ -9,6 +9,7 @@ from collections.abc import Mapping
 from pathlib import PurePosixPath
 from typing import Any
 
+from ...module_utils._sealed import SEAL, sealed_checks
 from .._base.types import Model
 from .._base.values import switch
 from .._clouds import cloud_name, cloud_of
@@ -48,6 +49,7 @@ def features(model: Model, fact: Mapping[str, Any], inputs: VariableLookup) -> d
         "has_elector": bool(model.get("elector")),
         "checks": {"user": engine_of(model).check_user, "checks": list(model.get("checks", []))},
         "has_checks": bool(model.get("checks")),
+        "has_secret_checks": bool(SEAL.search(str(sealed_checks(model.get("checks", ()))))),
         "has_new_checks": bool(new_checks(model, fact.get("health_checks", {}))),
         "has_tests_or_agents": any("test" in each or each.get("agent") for each in model.get("services", ())),
         "shutdown_timeout": shutdown_timeout(model),

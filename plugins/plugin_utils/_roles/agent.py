@@ -11,8 +11,10 @@ from typing import Any
 from .._agent import network, plan
 from .._agent.config import agent_config
 from .._agent.generation import known_generations
+from .._agent.site import service_tests
 from .._agent.trial import ACTIVE_CONFIG
 from .._base.action import Action
+from .._base.sealing import unsealed_model
 from .._clouds import cloud_of
 from .._inventory.inputs import facts_of
 from .role import Result, RolePlanner, file_differs
@@ -40,7 +42,11 @@ class AgentPlanner(RolePlanner):
         peers = [name for name in model["nodes"] if name != node and name in task.variables["groups"]["all"]]
         known = known_generations([fact, *facts_of(peers, task.hostvars, {}).values()])
         private_ips = self.input("private_ips") or None
-        config = agent_config(model, node, fact["vnics"], private_ips, settings, task.check_mode, known=known)
+        # The digests in config.json are those of the whole commands. The plan is registered, so its tests stay sealed.
+        whole = unsealed_model(model, task.values)
+        config = agent_config(whole, node, fact["vnics"], private_ips, settings, task.check_mode, known=known)
+        if tests := service_tests(model):
+            config["site"]["tests"] = tests
         if not is_released:
             config = network.until_released(config, model, node, fact)
         gets_ocid_rules = model["router"] and any(each.get("needs_ocid") for each in fact["vnics"])

@@ -58,6 +58,12 @@ argument_specs:
     options:
       keepalived_nodes: *nodes
       keepalived_absent_nodes: *absent_nodes
+  check_user:
+    short_description: Create the user that runs the health checks
+    description:
+      - The role C(vip_agent) calls it, so that this user can read the checks before keepalived starts.
+    author: The cloudvip authors
+    version_added: "0.9.0"
   retire:
     short_description: Stop keepalived without moving a VIP
     description:

@@ -19,6 +19,12 @@
   ansible.builtin.include_tasks: new_interfaces.yml
   when: __vip_agent_plan.new_interfaces is truthy and not ansible_check_mode
 
+- name: Configure | Create the user as which keepalived has to read the health checks
+  ansible.builtin.include_role:
+    name: cloudvip.ha.keepalived
+    tasks_from: check_user
+  when: __vip_agent_plan.has_checks and __vip_agent_plan.checks.user != 'root'
+
 # Every node gets its configuration before the engine is updated. That update then makes the holder apply the change.
 - name: Configure | Write config.json, the health checks, the fencing credential and the user's script
   cloudvip.ha.templates:

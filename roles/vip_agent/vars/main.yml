@@ -42,8 +42,13 @@ __vip_agent_system_files:
 __vip_agent_config_files:
   # Hide two keys in diffs: the elector's URL or command may contain a secret, and `site` (the settings of the last run) repeats it.
   - {src: config.json.j2, dest: /etc/cloudvip/config.json, mode: "0640", hidden_keys: [elector, site]}
-  # checks.json is world-readable, because keepalived does not run the checks as root.
-  - {src: checks.json.j2, dest: /etc/cloudvip/checks.json, wanted: "{{ __vip_agent_plan.has_checks }}"}
+  # keepalived does not run the checks as root. Its user stays a reader with any engine, because keepalived still runs during a change of the engine.
+  - src: checks.json.j2
+    dest: /etc/cloudvip/checks.json
+    mode: "{{ '0640' if __vip_agent_plan.has_secret_checks else '0644' }}"
+    reader: keepalived_script
+    hidden_keys: [command, url]
+    wanted: "{{ __vip_agent_plan.has_checks }}"
 
 # The fencing secrets: either the nodes' fence devices, or a cloud credential and the certificate of a private CA.
 __vip_agent_fencing_files:

@@ -5,12 +5,12 @@ import json
 import stat
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils._host import read_config
+from ansible_collections.cloudvip.ha.plugins.module_utils._host import health_checks, read_config
 from ansible_collections.cloudvip.ha.plugins.module_utils._record.store import Record
 from cloudvip.core.checks import load
 
 from tests.integration.roles.fake_nodes import Nodes
-from tests.unit.roles.vip_agent.health_checks import process, tcp
+from tests.unit.roles.vip_agent.health_checks import process, script, tcp
 
 pytestmark = [pytest.mark.root, pytest.mark.ansible]
 MODEL = {"nodes": ["vr1"], "groups": [], "router": False, "engine": "pacemaker"}
@@ -51,6 +51,21 @@ def test_checks_json_is_world_readable_and_is_deleted_with_the_last_check(tmp_pa
 
     assert configure(nodes) == 1
     assert list(modes(folder)) == ["cloudvip", "config.json"]
+
+
+def test_a_password_in_a_check_that_an_earlier_version_left_world_readable_is_hidden(tmp_path):
+    nodes, file = Nodes(tmp_path, ("vr1",)), tmp_path / "vr1/etc/cloudvip/checks.json"
+    checks = [script("db", "/usr/bin/mysqladmin -phush ping")]
+    file.parent.mkdir()
+    file.write_text(json.dumps({"user": "root", "checks": checks}))
+    vnic = {**VNIC, "health_checks": health_checks(str(file))}
+    inputs = {"vip_agent_model": MODEL | {"checks": checks}, "vip_agent_vnic": vnic}
+
+    good, _, output = nodes.play("vip_agent", "plan", "configure", **inputs, cloudvip_checks=checks)
+
+    assert good, output
+    assert "hush" not in str(vnic) + output
+    assert (modes(file.parent)["checks.json"], json.loads(file.read_text())["checks"]) == ("0o640", checks)
 
 
 def test_the_fencing_credential_is_readable_only_by_root_and_deleted_without_fencing(tmp_path):

@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import json
 import os
+import pwd
 import stat
 import subprocess
 import sys
@@ -374,3 +375,16 @@ def test_the_diff_hides_a_secret_that_an_earlier_version_left_world_readable(tmp
 
     assert "canary" not in str(diff)
     assert ('"name": "db"' in diff["before"]) == bool(mode)
+
+
+def test_a_file_gets_the_group_of_its_reader_once_that_user_exists(tmp_path: Path) -> None:
+    # Only root may give a file to a foreign group.
+    path, user = tmp_path / "checks.json", pwd.getpwuid(os.getuid() or pwd.getpwnam("nobody").pw_uid)
+
+    def write(reader: str) -> bool:
+        entry = {"path": str(path), "content": "{}", "mode": "0640", "reader": reader}
+        return bool(run_module({"files": [entry]})["changed"])
+
+    assert (write("no-such-user"), write("no-such-user")) == (True, False)
+    write(user.pw_name)
+    assert (path.stat().st_gid, write(user.pw_name)) == (user.pw_gid, False)
