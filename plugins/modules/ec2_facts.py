@@ -11,6 +11,7 @@ description:
   - Queries the instance metadata service (IMDSv2), and returns the fact that M(cloudvip.ha.vnic_facts) describes.
   - In that fact, C(tenancy_id) is the account, C(compartment_id) the VPC, and C(vnic_id) the ID of a network interface.
   - Each interface also has C(address_files), the network files that configure each further address of its subnet.
+    If C(nm-cloud-setup) is enabled, that name stands among them for each address that the interface has now.
 extends_documentation_fragment: [cloudvip.ha.attributes.info, cloudvip.ha.attributes.facts]
 options:
   metadata_url:
@@ -106,6 +107,10 @@ def gather(get: Callable[[str], str], host: _host.Host, root: Path = Path("/")) 
         _instance_metadata.facts(instance, interfaces, get(f"{_MACS}{macs[0]}/owner-id"), host),
         address_files(root),
     )
+    # nm-cloud-setup writes no file.
+    if any(root.glob("etc/systemd/system/*.wants/nm-cloud-setup.*")):
+        for address in {IPv4Address(each) for addresses in host.addresses.values() for each in addresses}:
+            files.setdefault(address, []).append("nm-cloud-setup")
     for interface in fact["vnics"]:
         up = host.addresses.get(interface["interface"], ())
         interface["address_files"] = {

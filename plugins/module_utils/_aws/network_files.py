@@ -11,15 +11,20 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
-# For each address, the paths of the node's network configuration files that set it up.
+# For each address, the paths of the node's network configuration files that set it up, and perhaps "nm-cloud-setup".
 Files = Mapping[str, Sequence[str]]
 
 
-def _is_generated(path: str) -> bool:
-    return path.startswith("/run/") or "cloud-init" in path
+def _stopped_tool(path: str, is_only_interface: bool) -> str:
+    """Return the image's tool to which an entry of `Files` belongs, if cloudvip stops that tool. Otherwise ""."""
+    if "cloud-init" in path:
+        return "cloud-init" if is_only_interface else ""
+    return "amazon-ec2-net-utils" if path.startswith("/run/") else "" if path.startswith("/") else path
 
 
-def problems(node: str, files: Files, vips: Collection[str], others: Iterable[str]) -> Iterator[str]:
+def problems(
+    node: str, files: Files, vips: Collection[str], others: Iterable[str], is_only_interface: bool
+) -> Iterator[str]:
     """Yield an error for each VIP that a node would configure at boot, and each other address that it would lose."""
     for address in vips:
         for path in (path for path in files.get(address, ()) if path.startswith("/etc/")):
@@ -28,18 +33,10 @@ def problems(node: str, files: Files, vips: Collection[str], others: Iterable[st
                 "with the VIP while another node serves it. Remove the VIP from the file; no network reload is needed"
             )
     for address in others:
-        if (paths := files.get(address)) and all(path.startswith("/run/") for path in paths):
+        tools = [_stopped_tool(path, is_only_interface) for path in files.get(address, ())]
+        if tools and all(tools):
             yield (
-                f"{node} would lose its address {address} at the next boot: amazon-ec2-net-utils configures it, and "
-                "must stop configuring secondary addresses because of the VIPs. Configure the address in a network "
-                "file of your own"
+                f"{node} would lose its address {address} at the next boot: {tools[0]} configures it, and must stop "
+                "configuring secondary addresses because of the VIPs. Configure the address in a network file of your "
+                "own. If the node does not need the address, unassign it from the network interface"
             )
-
-
-def warnings(node: str, files: Files, others: Iterable[str]) -> Iterator[str]:
-    """Yield a warning if a node has non-VIP secondary addresses that only the image's network tools may configure."""
-    if unsaved := [address for address in others if all(map(_is_generated, files.get(address, ())))]:
-        yield (
-            f"{node} has secondary addresses that are not VIPs: {', '.join(unsaved)}. cloud-init, nm-cloud-setup and "
-            "amazon-ec2-net-utils no longer configure these. Put those that it needs into a network file of yours."
-        )

@@ -164,8 +164,8 @@ class AwsProvider:
             for each in node.interfaces:
                 files = self._files.get(each.id, {})
                 others = [address for address in found.addresses(each.id) if address not in (each.address, *ours)]
-                findings.problems.extend(network_files.problems(node.name, files, wanted, others))
-                findings.warnings.extend(network_files.warnings(node.name, files, others))
+                is_only = len(node.interfaces) == 1
+                findings.problems.extend(network_files.problems(node.name, files, wanted, others, is_only))
         return findings
 
     def _request(self, snapshot: AwsSnapshot, own: Collection[str]) -> AwsVipsRequest:

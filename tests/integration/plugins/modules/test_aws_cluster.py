@@ -445,28 +445,29 @@ def test_a_vip_that_a_nodes_network_files_configure_at_boot_is_refused(plan, on_
 
 ALIASES = {"run/systemd/network/70-ens3.network.d/ec2net_alias.conf": "Address=10.10.1.77/32\nAddress=10.10.1.50/32\n"}
 
+CLOUD_INIT = {"etc/netplan/50-cloud-init.yaml": "- 10.10.1.77/24"}
+NM_CLOUD_SETUP = {"etc/systemd/system/NetworkManager.service.wants/nm-cloud-setup.service": ""}
+
 
 @pytest.mark.parametrize(
-    ("files", "is_up", "outcome"),
-    [
-        (ALIASES, True, "refused"),
-        (ALIASES, False, "warned"),
-        ({"etc/netplan/50-cloud-init.yaml": "- 10.10.1.77/24"}, True, "warned"),
-        ({**ALIASES, "etc/netplan/own.yaml": "- 10.10.1.77/24"}, True, "accepted"),
-    ],
+    ("files", "tool"),
+    [(ALIASES, "amazon-ec2-net-utils"), (CLOUD_INIT, "cloud-init"), (NM_CLOUD_SETUP, "nm-cloud-setup"), ({}, None)],
 )
-def test_a_users_secondary_ip_that_setup_would_take_off_a_node_causes_a_refusal_or_a_warning(
-    plan, cloud, on_second, files, is_up, outcome
+def test_a_users_secondary_ip_that_a_node_would_lose_is_refused_until_a_file_of_the_user_has_it(
+    plan, cloud, on_second, files, tool
 ):
     cloud.do("AssignPrivateIpAddresses", NetworkInterfaceId=N2, PrivateIpAddresses=["10.10.1.77", "10.10.1.50"])
-    on_second(files, ["10.10.1.50", "10.10.1.77"] if is_up else [])
 
-    said = plan()
+    def said(files, *up):
+        on_second(files, up)
+        found = plan()
+        return found.problems or found.warnings
 
-    if outcome == "refused":
-        assert "n2 would lose its address 10.10.1.77" in said.problems
-    else:
-        assert (said.problems, "not VIPs: 10.10.1.77." in said.warnings) == ("", outcome == "warned")
+    # An address that the node does not use is no loss, but cloud-init would bring it up at the next boot.
+    assert bool(said(files)) == (files is CLOUD_INIT)
+    refusal = said(files, "10.10.1.50", "10.10.1.77")
+    assert f"n2 would lose its address 10.10.1.77 at the next boot: {tool} " in refusal if tool else refusal == ""
+    assert said({"etc/netplan/own.yaml": "- 10.10.1.77/24"}, "10.10.1.50", "10.10.1.77") == ""
 
 
 def test_the_networkd_drop_in_of_amazon_ec2_net_utils_is_overridden_whatever_the_network_files_name():
