@@ -28,6 +28,7 @@ from ...module_utils._redaction import redact
 from ...module_utils._unexpected import UNEXPECTED, describe
 from .paths import ROLES
 from .problems import RefusalError
+from .sealing import unsealed
 from .secret_values import secret_values
 
 # Ansible's argument type for each annotation. Other annotations have the same name in Python and in Ansible.
@@ -258,7 +259,7 @@ class Action(ActionBase):
         lookups = self._shared_loader_obj.lookup_loader
         lookup = lookups.get("ansible.builtin.template", loader=self._loader, templar=self._templar)
         text: str = lookup.run([template], SharedVariables({**self.variables, **(more or {})}), **_AS_TEXT)[0]
-        return text
+        return unsealed(text, self.values)
 
     def module(self, name: str, arguments: Mapping[str, Any], check_mode: bool | None = None) -> dict[str, Any]:
         """Run a module on the node, and return its result, also if it has failed.

@@ -7,6 +7,7 @@ import stat
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._host import health_checks, read_config
 from ansible_collections.cloudvip.ha.plugins.module_utils._record.store import Record
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.sealing import sealed_model
 from cloudvip.core.checks import load
 
 from tests.integration.roles.fake_nodes import Nodes
@@ -59,7 +60,7 @@ def test_a_password_in_a_check_that_an_earlier_version_left_world_readable_is_hi
     file.parent.mkdir()
     file.write_text(json.dumps({"user": "root", "checks": checks}))
     vnic = {**VNIC, "health_checks": health_checks(str(file))}
-    inputs = {"vip_agent_model": MODEL | {"checks": checks}, "vip_agent_vnic": vnic}
+    inputs = {"vip_agent_model": sealed_model(MODEL | {"checks": checks}), "vip_agent_vnic": vnic}
 
     good, _, output = nodes.play("vip_agent", "plan", "configure", **inputs, cloudvip_checks=checks)
 
