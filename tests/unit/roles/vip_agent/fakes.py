@@ -197,6 +197,7 @@ class FakeIp:
                     "flags": ["BROADCAST", "UP"] + ([] if name in self.no_carrier else ["LOWER_UP"]),
                     "addr_info": [
                         {"family": "inet6" if ":" in a else "inet", "local": a, "prefixlen": p}
+                        | ({"scope": "host", "noprefixroute": True} if name == "lo" else {})
                         for a, p in addresses.items()
                     ],
                 }

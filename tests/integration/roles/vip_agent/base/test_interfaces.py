@@ -129,6 +129,8 @@ interfaces.apply([pod._replace(via_main_table=())], 0)
 interfaces.apply([pod], 0)
 found = {"vip": ways("10.0.5.9"), "own": ways("10.0.5.5"), "while held": interfaces.apply([], 0)}
 ip("address delete 10.0.5.9/32 dev ens5")
+# The owner's copy of the VIP needs none of our routes and rules.
+ip("address add 10.0.5.9/32 dev lo")
 interfaces.apply([], 0)
 left = [each["local"] for each in ip("address show dev ens5")[0]["addr_info"]]
 print(json.dumps({**found, "left": [*left, *interfaces.read([]).routes, *interfaces.read([]).rules]}))

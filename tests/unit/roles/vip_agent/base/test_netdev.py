@@ -55,7 +55,9 @@ def interface(name: str, *, mac: str = VIP.mac, carrier: bool = True, member: bo
 
 def test_parse_takes_addresses_carrier_and_mac() -> None:
     assert parse(OUTPUT) == [
-        Interface("lo", "00:00:00:00:00:00", True, False, {"127.0.0.1": (8,), "::1": (128,)}),
+        Interface("lo", "00:00:00:00:00:00", True, False, {"127.0.0.1": (8,), "::1": (128,)})._replace(
+            foreign=frozenset({("127.0.0.1", 8), ("::1", 128)})
+        ),
         Interface(
             "ens5", "02:00:17:00:00:05", True, False, {"10.0.0.5": (28,), "10.0.0.4": (32,), "2001:db8::4": (128,)}
         ),

@@ -151,7 +151,8 @@ class Node(Log):
     def _link(self, name):
         addresses = [{"local": address, "prefixlen": 32} for address in sorted(self.addresses[name])]
         if name == "lo":
-            return {"ifname": name, "flags": ["LOWER_UP"], "addr_info": addresses}
+            ours = [{**each, "scope": "host", "noprefixroute": True} for each in addresses]
+            return {"ifname": name, "flags": ["LOWER_UP"], "addr_info": ours}
         return {
             "ifname": name,
             "address": self.mac(name),

@@ -18,7 +18,7 @@ from typing import Callable, Collection, FrozenSet, List, NamedTuple, Optional, 
 from cloudvip.base import replies
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import Reader, is_mac
-from cloudvip.base.netdev import Entry, Ip, NetdevError, Run
+from cloudvip.base.netdev import Entry, Ip, NetdevError, Run, foreign_addresses
 from cloudvip.base.process import ProcessError
 
 # The routing table numbers that are reserved for the VIPs' interfaces.
@@ -128,6 +128,7 @@ class KernelLink(NamedTuple):
     group: the interface group, which policy rules can match.
     member: whether it is a port of a bond or a bridge, which then shares its MAC address.
     secondary: the addresses that follow another one in the same subnet.
+    foreign: the pairs of `addresses` that are not ours, unless this is the interface of a VIP.
     """
 
     name: str
@@ -138,6 +139,7 @@ class KernelLink(NamedTuple):
     group: str = "default"
     member: bool = False
     secondary: FrozenSet[str] = frozenset()
+    foreign: FrozenSet[Tuple[str, int]] = frozenset()
 
 
 class KernelRoute(NamedTuple):
@@ -318,7 +320,9 @@ def plan(desired: Sequence[VipInterface], current: KernelState) -> List[str]:
     ]
     lines += [f"rule add {_rule_spec(r)} protocol kernel" for r in rules if r not in current.rules]
     # VIPs are recognised by their host prefix, /32 or /128. In an owner's cluster, they are secondary addresses.
-    held = {a for link in current.links for a, prefix in link.addresses if prefix == (128 if ":" in a else 32)}
+    routed = {route.interface for route in current.routes}
+    ours = (link.addresses if link.name in routed else link.addresses - link.foreign for link in current.links)
+    held = {a for addresses in ours for a, prefix in addresses if prefix == (128 if ":" in a else 32)}
     held = held.union(*(link.secondary for link in current.links)) - {rule.source for rule in rules}
     in_use = {rule.table for rule in current.rules if rule.source in held}
     in_use |= {table - _VIP_TABLE_OFFSET for table in in_use}
@@ -411,6 +415,7 @@ def parse(links: List[Entry], routes: List[Entry], rules: List[Entry], ipv6: Seq
                     str(link.get("group", "default")),
                     "master" in link,
                     frozenset(str(a["local"]) for a in link["addr_info"] if a.get("secondary")),
+                    foreign_addresses(link),
                 )
                 for link in links
             ),

@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Add and remove VIPs on this node's interfaces with iproute2, using one `ip` process for each read or change."""
 
+import contextlib
 import json
 import math
-from typing import Any, Callable, Dict, Iterable, List, NamedTuple, Optional, Sequence, Tuple
+from typing import Any, Callable, Dict, FrozenSet, Iterable, List, NamedTuple, Optional, Sequence, Tuple
 
 from cloudvip.base import process
 from cloudvip.base.model import Cause, Claim, Group, LinkState, Observation, Pending, Presence, Vip, link_fault
@@ -28,6 +29,7 @@ class Interface(NamedTuple):
     member: whether it is a port of a bond or a bridge.
     addresses: maps each address to its prefix lengths; an address can be present more than once.
     uplink_lost: `carrier` is false only because no physical link below the interface is up.
+    foreign: see foreign_addresses().
     """
 
     name: str
@@ -36,6 +38,7 @@ class Interface(NamedTuple):
     member: bool
     addresses: Dict[str, Tuple[int, ...]]
     uplink_lost: bool = False
+    foreign: FrozenSet[Tuple[str, int]] = frozenset()
 
 
 def parse(text: str, state: Optional[State] = None) -> List[Interface]:
@@ -52,6 +55,7 @@ def parse(text: str, state: Optional[State] = None) -> List[Interface]:
                 "master" in link,
                 _addresses(link.get("addr_info", [])),
                 name in cut_off,
+                foreign_addresses(link),
             )
             for name, link in links.items()
         ]
@@ -66,6 +70,30 @@ def _addresses(entries: Sequence[Any]) -> Dict[str, Tuple[int, ...]]:
             address = str(entry["local"])
             found[address] = (*found.get(address, ()), int(entry["prefixlen"]))
     return found
+
+
+def foreign_addresses(link: Entry) -> FrozenSet[Tuple[str, int]]:
+    """Return a link's addresses, with their prefix lengths, that are not ours unless it is a VIP's own interface.
+
+    Direct routing and kube-proxy keep a copy of a VIP on the loopback interface, or on one without ARP, such as a
+    dummy. Our addresses on the loopback interface are recognised by the options that _addition() and linger() set.
+    """
+    entries = [entry for entry in link.get("addr_info", []) if "local" in entry]
+    if link["ifname"] == LOOPBACK:
+        entries = [e for e in entries if not (e.get("noprefixroute") and (e["scope"] == "host" or e.get("deprecated")))]
+    elif "NOARP" not in link.get("flags", []):
+        return frozenset()
+    return frozenset((str(entry["local"]), int(entry["prefixlen"])) for entry in entries)
+
+
+def places(interfaces: Sequence[Interface], vip: Vip, is_copy: bool = False) -> List[Tuple[str, int]]:
+    """Return the name and the prefix length for each place of a VIP on this node. is_copy: the owner's, not ours."""
+    return [
+        (each.name, prefix)
+        for each in interfaces
+        for prefix in each.addresses.get(vip.address, ())
+        if is_copy == ((vip.address, prefix) in each.foreign and each is not find(interfaces, vip))
+    ]
 
 
 def find(interfaces: Iterable[Interface], vip: Vip) -> Optional[Interface]:
@@ -225,20 +253,21 @@ class Netdev(Ip):
         A VIP that cannot be on its interface goes to the loopback interface, so that services can bind to it.
         interfaces: the result of read(). Raises NetdevError if they cannot be read again.
         """
-        places = [(vip, find(interfaces, vip)) for vip in vips if observe(interfaces, vip)[0] is not Presence.HERE]
-        if not places:
+        lacking = [(vip, find(interfaces, vip)) for vip in vips if observe(interfaces, vip)[0] is not Presence.HERE]
+        if not lacking:
             return {}
         is_guest = self.is_guest()
         lines = [
             _secondary(vip, at) if at and is_guest and _may_be_secondary(at, vip) else _addition(vip, at)
-            for vip, at in places
+            for vip, at in lacking
+            if at or not _is_copy_on_loopback(interfaces, vip)
         ]
         # An error of `ip` matters only if the end state is wrong.
-        problem, now = self.batch(lines), self.read()
-        refused = [vip for vip, _interface in places if observe(now, vip) == (Presence.ELSEWHERE, LinkState.UP)]
-        lines = [_addition(vip, None) for vip in refused]
+        problem, now = self.batch(lines) if lines else "", self.read()
+        refused = [vip for vip, _interface in lacking if observe(now, vip) == (Presence.ELSEWHERE, LinkState.UP)]
+        lines = [_addition(vip, None) for vip in refused if not _is_copy_on_loopback(now, vip)]
         # Remove a VIP from other interfaces only after adding it, so that the node never lacks it.
-        for vip in (vip for vip, _interface in places if observe(now, vip)[0] is Presence.HERE):
+        for vip in (vip for vip, _interface in lacking if observe(now, vip)[0] is Presence.HERE):
             lines += self._removals([each for each in now if each is not find(now, vip)], [vip])
         if lines:
             self.batch(lines)
@@ -248,8 +277,8 @@ class Netdev(Ip):
 
     def misplaced(self, interfaces: Sequence[Interface], vips: Iterable[Vip]) -> List[Tuple[Vip, Interface]]:
         """Return the VIPs of a guest that have a host prefix in place of their subnet's, with their interfaces."""
-        places = ((v, at) for v in (vips if self.is_guest() else ()) for at in filter(None, [find(interfaces, v)]))
-        return [(v, at) for v, at in places if 32 in at.addresses.get(v.address, ()) and _may_be_secondary(at, v)]
+        found = ((v, at) for v in (vips if self.is_guest() else ()) for at in filter(None, [find(interfaces, v)]))
+        return [(v, at) for v, at in found if 32 in at.addresses.get(v.address, ()) and _may_be_secondary(at, v)]
 
     def replace_misplaced(self, interfaces: Sequence[Interface], vips: Sequence[Vip]) -> None:
         """Give those VIPs their subnet's prefix. They never leave the node, so routes stay. Raises NetdevError."""
@@ -260,7 +289,7 @@ class Netdev(Ip):
             self.batch([f"address delete {vip.address}/32 dev {at.name}" for vip, at in both])
 
     def remove(self, interfaces: Sequence[Interface], vips: Sequence[Vip]) -> None:
-        """Remove VIPs from any interface. Raises NetdevError if one remains, after removing all that it can."""
+        """Remove VIPs, but not the owner's copies. Raises NetdevError if one remains, after removing all it can."""
         lines = self._removals(interfaces, vips)
         if lines:
             problem = self.batch(lines)
@@ -272,24 +301,25 @@ class Netdev(Ip):
         Raises NetdevError if a VIP remains on another interface. A VIP that cannot be added to loopback is just
         removed.
         """
-        lifetime = f"dev {LOOPBACK} valid_lft {math.ceil(seconds)} preferred_lft 0"
+        lifetime = f"dev {LOOPBACK} valid_lft {math.ceil(seconds)} preferred_lft 0 noprefixroute"
         # These options keep the kernel from choosing the VIP as a source address.
         ipv4, ipv6 = f"/32 {lifetime} scope host", f"/128 {lifetime} nodad"
-        lines = [f"address replace {vip.address}{ipv6 if vip.ipv6 else ipv4}" for vip in vips]
+        added = [vip for vip in vips if not _is_copy_on_loopback(interfaces, vip)]
+        lines = [f"address replace {vip.address}{ipv6 if vip.ipv6 else ipv4}" for vip in added]
         problem = self.batch(lines + self._removals(_besides_loopback(interfaces), vips))
         self._verify(_besides_loopback(self.read()), vips, problem)
 
     def end_linger(self, vips: Sequence[Vip]) -> None:
         """Remove VIPs from the loopback interface. Errors are ignored, because the addresses expire soon anyway."""
-        self.batch([f"address delete {vip.address}/{128 if vip.ipv6 else 32} dev {LOOPBACK}" for vip in vips])
+        with contextlib.suppress(NetdevError):
+            self.batch(self._removals([each for each in self.read() if each.name == LOOPBACK], vips))
 
     @staticmethod
     def _removals(interfaces: Sequence[Interface], vips: Sequence[Vip]) -> List[str]:
         return [
-            f"address delete {vip.address}/{prefix} dev {interface.name}"
+            f"address delete {vip.address}/{prefix} dev {name}"
             for vip in vips
-            for interface in interfaces
-            for prefix in interface.addresses.get(vip.address, ())
+            for name, prefix in places(interfaces, vip)
         ]
 
     def _verify(self, now: Sequence[Interface], removed: Sequence[Vip], problem: str) -> None:
@@ -316,6 +346,11 @@ def _addition(vip: Vip, place: Optional[Interface]) -> str:
     if vip.ipv6:
         return f"address replace {vip.address}/128 dev {interface} nodad preferred_lft 0 noprefixroute"
     return f"address replace {vip.address}/32 dev {interface}{' scope host' * (interface == LOOPBACK)} noprefixroute"
+
+
+def _is_copy_on_loopback(interfaces: Sequence[Interface], vip: Vip) -> bool:
+    # Such a copy serves in place of ours, and `address replace` would give it our options and our lifetime.
+    return any(name == LOOPBACK for name, _prefix in places(interfaces, vip, is_copy=True))
 
 
 def _besides_loopback(interfaces: Sequence[Interface]) -> List[Interface]:

@@ -6,7 +6,7 @@ from typing import Any, Dict, Optional, Sequence
 
 from cloudvip.base.config import ConfigError
 from cloudvip.base.model import Claim, Operation, Outcome, Result, Vip
-from cloudvip.base.netdev import NetdevError, observations
+from cloudvip.base.netdev import NetdevError, observations, places
 from cloudvip.base.state import FAILURES, HANDING_OVER, MOVING, Lock
 from cloudvip.core.events import RELEASED, record_event
 from cloudvip.core.linger import lingering_vips
@@ -101,7 +101,7 @@ def remove_addresses(node: LocalNode, name: str) -> int:
     if node.record(name).read().trouble:
         node.record(name).change(trouble="", lingers=False)
     node.state.remove_claim(name)
-    return sum(any(vip.address in i.addresses for i in interfaces) for vip in vips)
+    return sum(bool(places(interfaces, vip)) for vip in vips)
 
 
 def removable(node: LocalNode, name: str, vips: Sequence[Vip]) -> Sequence[Vip]:

@@ -24,7 +24,7 @@ from typing import (
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import Config
 from cloudvip.base.model import Presence, Vip
-from cloudvip.base.netdev import LOOPBACK, Interface, Netdev, NetdevError, find
+from cloudvip.base.netdev import LOOPBACK, Interface, Netdev, NetdevError, find, places
 from cloudvip.base.process import detach
 from cloudvip.base.state import State
 from cloudvip.clouds.driver import AssignResult, Driver, Location, NodeView
@@ -129,12 +129,12 @@ class L2Driver(Driver):
         unknown = {a for a, found in replies.items() if found.answering - own - set(self._nodes)}
         known_as = self._configured_macs([(vip, links[vip.address]) for vip in vips if vip.address in unknown])
         seen = {}
-        for address in links:
-            found = replies.get(address, ProbeReplies(set(), set()))
+        for vip in vips:
+            found = replies.get(vip.address, ProbeReplies(set(), set()))
             answering, announcing = ({known_as.get(mac, mac) for mac in macs} for macs in found)
             nodes = {self._nodes[mac]: mac for mac in answering - own if mac in self._nodes}
-            seen[address] = _ProbeResult(
-                any(address in interface.addresses for interface in interfaces if interface.name != LOOPBACK),
+            seen[vip.address] = _ProbeResult(
+                any(name != LOOPBACK for name, _prefix in places(interfaces, vip)),
                 nodes,
                 {self._nodes[mac] for mac in announcing - own if mac in self._nodes},
                 sorted(answering - own - set(self._nodes)),

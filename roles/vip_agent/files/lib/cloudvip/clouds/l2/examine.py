@@ -3,11 +3,11 @@
 
 import contextlib
 import json
-from typing import Callable, Dict, Iterator, List
+from typing import Callable, Dict, Iterator, List, Tuple
 
 from cloudvip.base.findings import Finding, failure
 from cloudvip.base.model import LINGER, Presence
-from cloudvip.base.netdev import Interface, Ip, NetdevError, find
+from cloudvip.base.netdev import Interface, Ip, NetdevError, find, places
 from cloudvip.clouds.driver import NodeView
 from cloudvip.clouds.l2.neighbours import answered
 
@@ -34,6 +34,8 @@ def examine(node: NodeView, own_address: Callable[[Interface], str], now: float)
             and not vip.ipv6
             and interface
             and vip.address in interface.addresses
+            # The peers then have a copy too, and ignore ARP requests from an address of their own.
+            and not places(node.interfaces, vip, is_copy=True)
         ):
             held.setdefault(interface.name, []).append(vip.address)
     for interface in node.interfaces:
@@ -45,19 +47,29 @@ def examine(node: NodeView, own_address: Callable[[Interface], str], now: float)
 
 def _dropped(own: str, node: NodeView, interface: Interface, vips: List[str]) -> List[str]:
     """Return the VIPs whose ARP requests a peer does not answer, although it answers those from the address `own`."""
+    peers, others = _neighbours(node, interface) if vips else ([], [])
     with contextlib.suppress(OSError):
-        for neighbour in _neighbours(node, interface) if vips else ():
+        for neighbour in peers:
             replied = answered(interface.name, interface.mac, [own, *vips], neighbour, _SECONDS)
             if own in replied:
-                return [address for address in vips if address not in replied]
+                silent = [address for address in vips if address not in replied]
+                # The peer alone may have a copy of the VIP, so ask another machine too.
+                if silent and others:
+                    replied = answered(interface.name, interface.mac, silent, others[0], _SECONDS)
+                return [address for address in silent if address not in replied]
     return []
 
 
-def _neighbours(node: NodeView, interface: Interface) -> List[str]:
-    """Return the other nodes' addresses in the interface's ARP cache, which cluster traffic keeps filled."""
+def _neighbours(node: NodeView, interface: Interface) -> Tuple[List[str], List[str]]:
+    """Return the addresses of the other nodes, and of other machines, in the interface's ARP cache.
+
+    Cluster traffic keeps the nodes there. Machines that are known to be reachable come first.
+    """
     try:
         entries = json.loads(Ip().query("-json", "-4", "neighbour", "show", "dev", interface.name) or "[]")
-        found = [entry["dst"] for entry in entries if entry.get("lladdr") in node.config.nodes]
+        entries.sort(key=lambda entry: "REACHABLE" not in entry.get("state", ()))
+        macs = {entry["dst"]: entry["lladdr"] for entry in entries if "lladdr" in entry}
     except (NetdevError, ValueError, KeyError, TypeError, AttributeError):
-        return []
-    return [address for address in found if address not in node.locations]
+        return [], []
+    found = [address for address in macs if address not in node.locations]
+    return [a for a in found if macs[a] in node.config.nodes], [a for a in found if macs[a] not in node.config.nodes]

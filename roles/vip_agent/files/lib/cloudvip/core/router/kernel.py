@@ -7,7 +7,7 @@ from typing import Iterable, Iterator, List, Optional, Sequence, Set
 
 from cloudvip.base import process
 from cloudvip.base.model import Vip
-from cloudvip.base.netdev import Interface, NetdevError, swap_dots_and_slashes, sysctl
+from cloudvip.base.netdev import Interface, NetdevError, places, swap_dots_and_slashes, sysctl
 from cloudvip.base.state import BusyError
 from cloudvip.core.mover import Mover
 from cloudvip.core.router import capacity, gate, legacy, routes, rules
@@ -64,10 +64,9 @@ def exempts_ipsec(mover: Mover) -> bool:
 
 def _isolated(mover: Mover, routing: Routing, interfaces: Sequence[Interface]) -> List[Vip]:
     """Return the VIPs to isolate, including those removed from the configuration but still on an interface."""
-    served = {address for interface in interfaces for address in interface.addresses}
-    leaving = served - {vip.address for vip in routing.vips}
+    configured = {vip.address for vip in routing.vips}
     before = map(Vip.from_json, (mover.state.read(_LOADED) or {}).get("isolated", ()))
-    return routing.isolated + [vip for vip in before if vip.address in leaving]
+    return routing.isolated + [vip for vip in before if vip.address not in configured and places(interfaces, vip)]
 
 
 def _listed() -> str:

@@ -11,7 +11,7 @@ from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config, ConfigError
 from cloudvip.base.findings import MISSING, PLAYBOOK, Finding, Level, defect, failure, ok, warning
 from cloudvip.base.model import Presence
-from cloudvip.base.netdev import LOOPBACK
+from cloudvip.base.netdev import LOOPBACK, name_of, places
 from cloudvip.clouds.driver import Location
 from cloudvip.core import checks
 from cloudvip.core.linger import permitted, would_answer_arp
@@ -287,6 +287,20 @@ def _lingering(node: ExaminedNode) -> Iterator[Finding]:
         yield warning(name, text, remedy)
 
 
+def _copies(node: ExaminedNode) -> Iterator[Finding]:
+    """Report the interfaces that answer ARP for the owner's copy of a VIP, which draws clients to a standby."""
+    copies = {
+        name_of(node.interfaces, vip): f"{vip.address} on {name}"
+        for vip in node.vips
+        for name, _prefix in places(node.interfaces, vip, is_copy=True)
+        if would_answer_arp(node.config, vip, node.interfaces)
+    }
+    for name, copy in sorted(copies.items()):
+        key = f"net.ipv4.conf.{name.replace('.', '/')}"
+        remedy = f"sysctl -w {key}.arp_ignore=1 {key}.arp_announce=2  # and the same in /etc/sysctl.d"
+        yield warning(name, f"answers ARP for your copy of {copy}, also while another node holds the VIP", remedy)
+
+
 def _is_elsewhere(node: ExaminedNode, group: str) -> bool:
     """Return whether a release, which concerns the whole group, would take away no VIP that this node serves."""
     places = (node.locations.get(vip.address) for vip in node.config.groups[group].vips)
@@ -313,15 +327,14 @@ def _stale(node: ExaminedNode) -> Iterator[Finding]:
     lately = node.mover.clock.monotonic() - _KERNEL_LATE
     lingering = (node.mover.lingering.get(name, lately) for name in config.groups)
     on_loopback = {vip.address for linger in lingering if linger for vip in linger.vips}
-    configured = {vip.address: name for name, group in config.groups.items() for vip in group.vips}
     found = False
-    for interface in interfaces:
-        for address in interface.addresses:
-            lingers = interface.name == LOOPBACK and address in on_loopback
-            if address in configured and address not in covered and not lingers:
-                text = f"is on {interface.name}, but no claim of this node covers it"
-                yield warning("stale " + address, text, _stale_remedy(node, configured[address]))
-                found = True
+    for name, group in config.groups.items():
+        for vip in (vip for vip in group.vips if vip.address not in covered):
+            for interface in dict(places(interfaces, vip)):
+                if interface != LOOPBACK or vip.address not in on_loopback:
+                    text = f"is on {interface}, but no claim of this node covers it"
+                    yield warning("stale " + vip.address, text, _stale_remedy(node, name))
+                    found = True
     if interfaces and not found:
         yield ok("addresses", "the interfaces have no unclaimed VIP")
 
@@ -353,6 +366,7 @@ _STEPS: Tuple[Callable[[ExaminedNode], Iterator[Finding]], ...] = (
     _election,
     elector.examine,
     _lingering,
+    _copies,
     _stale,
     hooks.examine,
     coverage.examine,
