@@ -128,6 +128,9 @@ def bind(
     A VIP outside of all subnets uses the port that its key `interface` names. In a cloud that can route such addresses,
     the default is the port with a route to it, or else the first one.
     """
+    # Nothing has to be found to remove this VIP, so it can go even if the nodes have lost its subnet.
+    if vip.state == "absent" and not cloud.has_ports:
+        return {}
     bindings: dict[str, Port] = {}
     # Report the same problem on several nodes only once.
     nodes_of: dict[tuple[str, str], list[str]] = {}
@@ -135,7 +138,7 @@ def bind(
     may_be_outside = cloud.routes_addresses or not cloud.has_ports
     is_outside = may_be_outside and not any(port.network_of(vip.address) for own in ports.values() for port in own)
     # The cloud finds an absent VIP by its address, whichever interfaces the nodes still have in its subnet.
-    is_deleted_by_address = vip.state == "absent" and cloud.has_ports
+    is_deleted_by_address = vip.state == "absent"
     for node, own in ports.items():
         candidates = [port for port in own if port.network_of(vip.address)]
         if is_outside and vip.interface is None and cloud.routes_addresses:

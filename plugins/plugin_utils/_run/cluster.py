@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import Any
 
 from .._agent.site import site_changes
@@ -14,11 +15,13 @@ from .._base.settings import TABLE, Settings
 from .._base.types import Model
 from .._clouds import cloud_named
 from .._engines import ENGINES, engine_name, engine_named
-from .._inventory import clusters, conflicts, inputs, review
-from .._inventory.role_inputs import role_input_problems
+from .._inventory import clusters, conflicts, files, inputs, review
+from .._inventory.repeated_keys import repeated_keys
+from .._inventory.role_inputs import declared_inputs, role_input_problems
 from .._model import absence
 from .._model.routing import unnamed_forwarding
 from .._model.static_vips import static_vips
+from .omissions import omissions
 
 Result = dict[str, Any]
 
@@ -67,8 +70,10 @@ class ClusterInputs:
         others = inputs.other_variables(task.variables, task.variable, nodes, task.hostvars)
         settings = self.settings(predicted=task.check_mode, settings=others)
         roles = ["node", "firewall", "vip_agent", engine_name(settings.engine), cloud_named(settings.cloud).role]
+        paths = [*files.host_files(task.variables["ansible_inventory_sources"]), *task.loaded_files()]
         inputs.refuse(
             [
+                *repeated_keys({path: task.file_text(path) for path in paths}, declared_inputs(filter(None, roles))),
                 *self._review(settings)["problems"],
                 *clusters.differences(nodes, task.hostvars, shared),
                 *role_input_problems(task.values, nodes, task.hostvars, filter(None, roles)),
@@ -106,8 +111,14 @@ class ClusterInputs:
         if reviewed["problems"]:
             return {}, reviewed["problems"]
         model = reviewed["model"]
-        omissions = unnamed_forwarding(model, settings)
-        return {"model": model, "site_changes": site_changes(model, facts), "omissions": omissions}, []
+        omitted = omissions(model, self._task.variable("node_vips"), settings, partial(self._is_written, settings))
+        omitted += unnamed_forwarding(model, settings)
+        return {"model": model, "site_changes": site_changes(model, facts), "omissions": omitted}, []
+
+    def _is_written(self, settings: Settings, name: str, node: str) -> bool:
+        """Return whether a node's setting has a value from the user, which the role's input does not show."""
+        variables = self._task.hostvars[node] if name in settings.differing else self._task.values
+        return variables.get(f"cloudvip_{name}") is not None
 
 
 def check_cluster_input(task: Action) -> Result:

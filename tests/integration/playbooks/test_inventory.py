@@ -4,10 +4,12 @@
 from __future__ import annotations
 
 import json
+import re
 from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible.parsing.vault import VaultLib, VaultSecret
 
 from tests.integration.playing import Played, play
 from tests.unit.interpreter import ROOT
@@ -49,6 +51,28 @@ def test_variables_with_tabs_are_refused_with_the_line(tmp_path: Path, playbook:
 
     assert not played.good
     assert played.output.count(f"{file}, line 3: expected spaces; there is a tab before address") == 1
+
+
+def test_a_key_that_stands_twice_is_refused_in_every_kind_of_file_before_a_node_is_asked(tmp_path: Path) -> None:
+    twice = "{0}: {1}\n{0}: {1}\n".format
+    vault = VaultLib([("default", VaultSecret(b"word"))]).encrypt(twice("cloudvip_notify", "[]")).decode()
+    files = {
+        "inventory/hosts.yml": json.dumps({"cloudvip": {"children": {"web": WEB}}}),
+        "inventory/more.ini": "[web]\n[web:vars]\ncloudvip_linger=true\ncloudvip_linger=true\n",
+        "inventory/group_vars/web/vault.yml": vault,
+        "inventory/host_vars/web2": twice("pacemaker_token", 3000),
+        "extra.yml": twice("cloudvip_services", "[]"),
+    }
+    for name, text in {**files, "password": "word"}.items():
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).write_text(text)
+    options = "--check", f"--extra-vars=@{tmp_path}/extra.yml", f"--vault-password-file={tmp_path}/password"
+
+    played = play(tmp_path, ROOT / "site.yml", tmp_path / "inventory", *options)
+
+    named = re.findall(rf"{tmp_path}/(\S+), line \d: \w+ also stands", last_lines(played))
+    assert (played.returncode, set(named)) == (2, files.keys() - {"inventory/hosts.yml"}), played.output
+    assert "Gather the node's identity" not in played.output
 
 
 @pytest.mark.parametrize(

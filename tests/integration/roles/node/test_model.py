@@ -118,6 +118,21 @@ def test_a_vip_in_a_nodes_network_configuration_is_refused(
     assert ("a2 has it in /etc/systemd/network/a.network" in played.output) is is_refused
 
 
+@pytest.mark.parametrize("written", [{}, {"cloudvip_engine": "pacemaker"}])
+def test_the_default_engine_replaces_another_one_only_if_it_is_written(tmp_path: Path, written: dict[str, str]) -> None:
+    web = cluster("a", "keepalived", 1, {})
+    addresses = {node: host["test_vnic"]["vnics"][0]["private_ip"] for node, host in web["hosts"].items()}
+    for host in web["hosts"].values():
+        host["test_vnic"] |= {"vips": ["192.0.2.6"], "site": {"engine": "keepalived", "addresses": addresses}}
+    del web["vars"]["cloudvip_engine"]
+    web["vars"] |= written
+
+    played = play_role(tmp_path, web, entries=("fit",))
+
+    assert played.good is bool(written), played.output
+    assert ("Restore cloudvip_engine: keepalived" in played.output) is not bool(written)
+
+
 def test_two_clusters_with_the_same_vip_and_empty_instance_ids_are_no_conflict(tmp_path: Path) -> None:
     # With keepalived, the second cluster would get the ID 110 too. Two networks may have the same address.
     blue, green = cluster("a", "keepalived", 1, {"main": 110}), cluster("b", "pacemaker", 8, {})

@@ -1,0 +1,100 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Run the input checks of site.yml on the text of an inventory, against nodes on which an earlier one was applied."""
+
+import json
+from dataclasses import dataclass, field
+from pathlib import Path
+
+import yaml
+from ansible_collections.cloudvip.ha.plugins.module_utils._host import read_config
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.config import agent_config
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.generation import known_generations
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.settings import TABLE
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._model import complete
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._run import cluster
+
+NODES = ["n1", "n2"]
+SUBNETS = range(3)
+
+
+def bare_fact(number):
+    """Return the fact of a new node with an interface in each subnet 10.N.0.0/24."""
+    vnics = [
+        {
+            "vnic_id": f"ocid1.vnic.{number}{subnet}",
+            "mac": f"02:00:00:00:0{subnet}:0{number}",
+            "private_ip": f"10.{subnet}.0.1{number}",
+            "subnet_cidr": f"10.{subnet}.0.0/24",
+            "virtual_router_ip": f"10.{subnet}.0.1",
+            "interface": f"eth{subnet}",
+            "addressed": True,
+            "owned": False,
+            "table": None,
+            "way_out": not subnet,
+        }
+        for subnet in SUBNETS
+    ]
+    identity = {"instance_id": f"ocid1.instance.{number}", "tenancy_id": "ocid1.tenancy.a", "region": "r"}
+    return {**identity, "vnics": vnics, "site": {}, "vips": []}
+
+
+class Task:
+    """The first node's task in the role `node`, with a file of group_vars."""
+
+    node, check_mode = NODES[0], False
+
+    def __init__(self, text, facts):
+        self.text, written = text, yaml.load(text, yaml.CSafeLoader)
+        if not isinstance(written, dict):
+            raise yaml.YAMLError("Ansible refuses variables that are no mapping")
+        self.hostvars = {
+            node: {**written, "group_names": ["cloudvip", "web"], "ansible_facts": {"cloudvip_vnic": fact}}
+            for node, fact in facts.items()
+        }
+        self.variables = self.values = {
+            **written,
+            **{f"node_{name}": written.get(f"cloudvip_{name}", row.default) for name, row in TABLE.items()},
+            "node_vips": written.get("cloudvip_vips", [] if "cloudvip_pods" in written else None),
+            "node_cluster": "web",
+            "node_nodes": NODES,
+            "groups": dict.fromkeys(("all", "cloudvip", "web"), NODES),
+            "ansible_inventory_sources": [],
+            **dict.fromkeys(("ansible_play_hosts", "ansible_play_hosts_all"), NODES),
+        }
+        self.variable = self.variables.get
+
+    def list_variable(self, name):
+        return self.variables.get(name, [])
+
+    def loaded_files(self):
+        return ["web.yml"]
+
+    def file_text(self, _path):
+        return self.text
+
+
+@dataclass
+class Nodes:
+    """The nodes of a cluster, whose config.json lie in a directory."""
+
+    directory: Path
+    facts: dict = field(default_factory=lambda: {node: bare_fact(number) for number, node in enumerate(NODES, 1)})
+
+    def plan(self, text):
+        """Return the model that a run would apply. Raises RefusalError."""
+        task = Task(text, self.facts)
+        cluster.ClusterInputs(task).check()
+        return cluster.predict_model(task)["model"]
+
+    def apply(self, text, nodes=NODES):
+        """Write the nodes' config.json as a run does, read their facts again, and return the model."""
+        model = self.plan(text)
+        addresses = [vip["address"] for group in model["groups"] for vip in group["vips"]]
+        completed = complete(model, {address: {"id": address, "subnet_id": "ocid1.subnet.a"} for address in addresses})
+        known = known_generations(self.facts.values())
+        for node in nodes:
+            path = self.directory / f"{node}.json"
+            path.write_text(json.dumps(agent_config(completed, node, self.facts[node]["vnics"], known=known)))
+            stored = read_config(str(path))
+            self.facts[node] |= {"site": stored.site, "vips": stored.vips}
+        return model
