@@ -135,7 +135,8 @@ def services(count: int) -> Iterator[Measure]:
     Bed().play("inventory_services", "--extra-vars", "firewall_provider=none")
     Node(_CONTROL.nodes[0]).sh(_RESOURCES)
     yield from _compare(_SCRIPTS, count)
-    variables = json.dumps({"firewall_provider": "none", "cloudvip_services": app.WITH_DATABASE})
+    replaced = [{"name": "app", "unit": "app", "state": "absent"}, *app.WITH_DATABASE]
+    variables = json.dumps({"firewall_provider": "none", "cloudvip_services": replaced})
     Bed().play("inventory_services", "--limit", "pacemaker:keepalived", "--extra-vars", variables)
     Node(_CONTROL.nodes[0]).sh(_WITH_DATABASE_RESOURCES)
     yield from _compare(_WITH_DATABASE, count)

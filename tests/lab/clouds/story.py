@@ -54,7 +54,10 @@ _FENCING = {"cloudvip_fencing": "openstack", "cloudvip_fencing_cloud": "power", 
 _WEB = with_port("lab-openstack", "tenancy", "10.30.2.0/24")
 FENCED_OPENSTACK = pair("openstack-fenced", "lab-openstack", "--cloud openstack", "pacemaker", **_FENCING, **_WEB)
 OPENSTACK = FENCED_OPENSTACK.then(
-    "openstack-pacemaker", cloudvip_fencing="none", cloudvip_fencing_cloud="", cloudvip_services=[]
+    "openstack-pacemaker",
+    cloudvip_fencing="none",
+    cloudvip_fencing_cloud="",
+    cloudvip_services=[{**DISK, "state": "absent"}],
 )
 OPENSTACK_KEEPALIVED = pair("openstack", "lab-openstack", "--cloud openstack", "keepalived", **_WEB)
 HETZNER = pair("hetzner", "lab-hetzner", "--cloud hetzner", "keepalived")

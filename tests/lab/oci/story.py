@@ -109,7 +109,8 @@ def add_the_pod_and_its_rules(cluster):
 
 
 def remove_the_new_vip(cluster):
-    return cluster.run("playbooks/vips.yml", *extra(cloudvip_vips=[*DEMO_VIPS, {**NEW_VIP, "state": "absent"}]))
+    vip, service = ({**entry, "state": "absent"} for entry in (NEW_VIP, *SERVICE["cloudvip_services"]))
+    return cluster.run("playbooks/vips.yml", *extra(cloudvip_vips=[*DEMO_VIPS, vip], cloudvip_services=[service]))
 
 
 ORACLE = Recipe(

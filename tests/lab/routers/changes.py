@@ -27,7 +27,7 @@ def removals(cluster):
     cluster.vips[-1]["state"] = cluster.settings["cloudvip_pods"][0]["state"] = "absent"
     cluster.vips[1]["networks"].pop()
     cluster.vips[2]["snat"] = True
-    cluster.settings["cloudvip_services"] = []
+    cluster.settings["cloudvip_services"][0]["state"] = "absent"
     return Change(cluster)
 
 

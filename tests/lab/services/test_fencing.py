@@ -193,7 +193,7 @@ def test_a_slow_service_gets_its_whole_stop_timeout_in_a_move_and_in_its_removal
     assert int(took[1]) >= 125
     assert disk_users(cluster) == [new]
 
-    cluster.run("site.yml", *extra(cloudvip_services=[]))
+    cluster.run("site.yml", *extra(cloudvip_services=[{**DISK, "state": "absent"}]))
     assert (cluster.powered_off(), disk_users(cluster), cluster.holder) == ([], [], new)
     assert "leaving" not in cluster.sh(new, "cibadmin --query --scope configuration")
     cluster.wait_until_well()

@@ -111,12 +111,18 @@ def test_vips_can_be_served_by_hand_with_the_cluster_stopped_and_then_handed_bac
 
 
 @on(*WITH_WEB)
-def test_a_service_that_leaves_the_inventory_is_stopped_without_a_lost_packet(cluster, traffic):
-    assert pid(cluster, cluster.holder)
+def test_a_service_goes_only_with_state_absent_and_without_a_lost_packet(cluster, traffic):
+    (service,), process = cluster.settings.pop("cloudvip_services"), pid(cluster, cluster.holder)
+    refused = cluster.play("playbooks/vips.yml")
+    assert "cloudvip_services lacks web" in refused.output, refused.failure
+    assert (set(refused.changed.values()), pid(cluster, cluster.holder)) == ({0}, process)
 
-    del cluster.settings["cloudvip_services"], cluster.settings["cloudvip_notify"]
+    del cluster.settings["cloudvip_notify"]
+    cluster.settings["cloudvip_services"] = [{**service, "state": "absent"}]
     cluster.run("playbooks/vips.yml")
 
-    assert pid(cluster, cluster.holder) == 0
+    # The unit was enabled before the cluster took control.
+    assert set(cluster.everywhere("systemctl is-active web; systemctl is-enabled web")) == {"inactive\nenabled\n"}
+    cluster.everywhere("test ! -e /etc/systemd/system/web.service.d/50-cloudvip.conf")
     assert traffic.lost() == {}
     cluster.wait_until_well()

@@ -23,7 +23,7 @@ def test_a_run_on_unchanged_routers_ends_early_without_running_the_vip_agent_rol
 
 @on(KEEPALIVED)
 def test_a_run_whose_new_configuration_fails_its_pre_install_test_ends_at_once_and_keeps_customers_isolated(cluster):
-    plain = [{key: each[key] for key in ("name", "address", "routes")} for each in cluster.vips]
+    plain = [{**each, "networks": [], "snat": False, "isolated": False} for each in cluster.vips]
     without = extra(cloudvip_vips=plain, cloudvip_sync_connections=False)
 
     with Change(cluster).harmless():
