@@ -8,5 +8,5 @@ bugfixes:
   - Terraform refuses to overwrite a ``hosts.yml`` that it has not written.
   - With ``existing_pacemaker``, a run no longer advises ``cloudvip claim`` while the cloud delivers a VIP of that group to another machine.
 security_fixes:
-  - The tutorial's web server no longer runs as root and serves ``/etc``, and the example of a fence device no longer has ``ssl_insecure``. Correct your
-    copies of them.
+  - The tutorial's web server no longer runs as root and serves ``/etc``, the Samba example's guests no longer write as root, and the example of a fence
+    device no longer has ``ssl_insecure``. Correct your copies of them.
