@@ -1,40 +1,40 @@
 ---
-# Remove a cluster: everything that site.yml has created on its nodes and in the cloud. Lists these items first, and prompts for the cluster's name.
+# Remove a cluster: everything that site.yml has created on its nodes and in the cloud. Lists these items first, and asks for the cluster's name.
 
 - name: Confirm which cluster to remove, and run the preflight checks
   hosts: "{{ groups | cloudvip.ha.cluster_hosts(sources=ansible_inventory_sources) }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   vars:
-    teardown_name: "{{ cloudvip_teardown | default(teardown_prompt.user_input | default('')) | trim }}"
-    teardown_names: "{{ ansible_play_hosts_all | map('extract', hostvars, 'cloudvip_cluster') | unique | list }}"
+    teardown_name: "{{ teardown_clusters.name | default(teardown_choice.user_input | default('')) | trim }}"
   tasks:
     - name: Validate the inventory's structure
       ansible.builtin.import_tasks: tasks/inventory.yml
 
-    - name: List each cluster's VIPs, nodes and cloud resources
+    - name: List the clusters, and read the command line's answer
       cloudvip.ha.call:
-        function: list_cluster_resources
+        function: choose_teardown
         nodes: "{{ ansible_play_hosts_all }}"
       register: teardown_clusters
       run_once: true
 
-    - name: Prompt for the name of the cluster to remove
+    - name: Ask which of several clusters to remove
       ansible.builtin.pause:
         prompt: |-
           {{ teardown_clusters.text }}
 
-          Packages stay, and so does what others have made. To remove a cluster with all of the above, type its name
-      register: teardown_prompt
+          To see what the removal of a cluster would delete, type its name
+      register: teardown_choice
       run_once: true
-      when: cloudvip_teardown is undefined
+      when: teardown_clusters.name is undefined
 
     - name: Fail unless the given name is a cluster's
       ansible.builtin.fail:
         msg: |-
           {{ teardown_clusters.text }}
-          cloudvip_teardown = '{{ teardown_name }}': expected the name of the cluster to remove, {{ teardown_names | join(' or ') }}. Nothing was touched.
-      when: teardown_name not in teardown_names
+          cloudvip_teardown = '{{ teardown_name }}': expected the name of the cluster to remove, {{ teardown_clusters.names | join(' or ') }}, at the prompt
+          or with -e. Nothing was touched.
+      when: teardown_name not in teardown_clusters.names
       any_errors_fatal: true
       run_once: true
 
@@ -99,6 +99,37 @@
 
     - name: Stop if a node of the cluster has failed
       ansible.builtin.import_tasks: tasks/skip_failed_clusters.yml
+
+    # The run holds the lock, so no other run changes the cluster between the question and the answer.
+    - name: List what the nodes and the cloud will lose
+      cloudvip.ha.call:
+        function: plan_teardown
+        model: "{{ cloudvip_model }}"
+        nodes: "{{ cloudvip_present_nodes }}"
+        is_shown: "{{ teardown_clusters.is_confirmed }}"
+      register: teardown_plan
+      any_errors_fatal: true
+      run_once: true
+
+    - name: Ask for confirmation
+      ansible.builtin.pause:
+        prompt: |-
+          {{ teardown_plan.text }}
+
+          Packages stay, and so does what others have made. To remove the cluster with all of the above, type its name
+      register: teardown_answer
+      run_once: true
+      when: not teardown_clusters.is_confirmed
+
+    - name: Fail unless the teardown is confirmed
+      ansible.builtin.fail:
+        msg: |-
+          {{ teardown_plan.text }}
+          Nothing was touched. To remove all of the above, type {{ teardown_name }} at the prompt, or add -e cloudvip_teardown={{ teardown_name }} to the
+          command. That variable counts only on the command line.
+      when:
+        - not teardown_clusters.is_confirmed
+        - teardown_answer.user_input | default('') | trim != teardown_name
 
     - name: Add the cluster's nodes to the host group cloudvip_leaving
       ansible.builtin.group_by:

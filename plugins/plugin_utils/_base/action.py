@@ -185,6 +185,10 @@ class Action(ActionBase):
         """Return a variable as a list, as Ansible converts an argument: text is split at commas."""
         return list(check_type_list(self.variable(name) or []))
 
+    def is_extra_variable(self, name: str) -> bool:
+        """Return whether the command line has set a variable, with `-e`."""
+        return name in self._task.get_variable_manager().extra_vars
+
     @property
     def strategy(self) -> str:
         """The name of the play's strategy plugin."""

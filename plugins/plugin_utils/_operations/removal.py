@@ -40,24 +40,51 @@ def without_vips(model: Model, node: str = "") -> Model:
 
 
 def belongings(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]]) -> str:
-    """List each cluster's VIPs, nodes and cloud objects, for the confirmation prompt of a teardown."""
+    """List each cluster's VIPs, nodes and kinds of cloud objects by the inventory, so that the user can choose one."""
     lines: dict[str, list[str]] = {}
     for host in hosts:
         own = hostvars[host]
         name, nodes = str(own["cloudvip_cluster"]), list(own["cloudvip_nodes"])
         if name in lines:
             continue
-        vips = present_vips(own, name, nodes)
+        vips = [f"{vip.name} {vip.address}" for vip in present_vips(own, name, nodes)]
         cloud = cloud_named(own.get("cloudvip_cloud")).objects
-        is_foreign = engine_named(engine_name(own.get("cloudvip_engine"))).is_foreign
-        engine = "cloudvip's" if is_foreign else "the cluster, its configuration and"
         lines[name] = [
-            f"Cluster {name}:",
-            f"  VIPs: {', '.join(f'{vip.name} {vip.address}' for vip in vips) or 'none'}",
-            f"  on {', '.join(nodes)}: {engine} firewall rules, cloudvip and its history",
+            *_on_nodes(name, vips, nodes, engine_named(engine_name(own.get("cloudvip_engine"))).is_foreign),
             *([f"  in the cloud: {cloud.format(cluster=name)}"] if cloud else []),
         ]
     return "\n".join(line for found in lines.values() for line in found)
+
+
+def teardown_plan(model: Model, facts: Iterable[Mapping[str, Any]], deletions: Sequence[str]) -> str:
+    """List what a teardown removes, also what only the nodes or the cloud know of.
+
+    :param model: the result of `without_vips`
+    :param facts: the fact ``cloudvip_vnic`` of each node
+    :param deletions: the cloud's planned changes
+    """
+    facts = list(facts)
+    names = {vip["address"]: vip["name"] for vip in model["absent"]}
+    addresses = dict.fromkeys(address for fact in facts for address in fact.get("vips", ()))
+    vips = [f"{names[each]} {each}" if each in names else f"{each} (not in the inventory)" for each in addresses]
+    sites = [fact.get("site") or {} for fact in facts]
+    services = dict.fromkeys(name for site in sites for key in ("units", "agents") for name in site.get(key, ()))
+    return "\n".join(
+        [
+            *_on_nodes(model["cluster"], vips, model["nodes"], engine_of(model).is_foreign),
+            *([f"  services that stop: {', '.join(services)}"] if services else []),
+            *(["  in the cloud:", *(f"  - {each}" for each in dict.fromkeys(deletions))] if deletions else []),
+        ]
+    )
+
+
+def _on_nodes(cluster: str, vips: Sequence[str], nodes: Sequence[str], is_foreign: bool) -> list[str]:
+    engine = "cloudvip's" if is_foreign else "the cluster, its configuration and"
+    return [
+        f"Cluster {cluster}:",
+        f"  VIPs: {', '.join(vips) or 'none'}",
+        f"  on {', '.join(nodes)}: {engine} firewall rules, cloudvip and its history",
+    ]
 
 
 def teardown_summary(

@@ -142,8 +142,10 @@ class CloudObjects:
         return self._apply("leftovers")
 
     def check_cloud_teardown(self) -> Result:
-        """Refuse a teardown that would delete objects that others need."""
-        return self._teardown("plan", read_only=True)
+        """Refuse a teardown that would delete objects that others need, and return its `deletions` as texts."""
+        planned = self._teardown("leftovers", read_only=True)
+        deletions = [change.removeprefix("cloud: ") for change in planned.pop("cloud_changes")]
+        return {**{key: planned[key] for key in planned.keys() - {"diff"}}, "changed": False, "deletions": deletions}
 
     def delete_all_cloud_objects(self) -> Result:
         """Delete the cluster's objects, and untag the objects that the user has brought."""

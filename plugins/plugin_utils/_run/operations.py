@@ -15,6 +15,9 @@ from typing import Any
 from .._base.action import Action
 from .._base.problems import RefusalError
 from .._base.types import Model
+from .._base.values import format_value
+from .._clouds import cloud_of
+from .._inventory.inputs import facts_of
 from .._operations import handover, maintenance, move, removal, update
 from .._operations.drill import REFUSED, drill_plan, drill_result
 from .._reports import history
@@ -28,6 +31,15 @@ def _answers(task: Action, nodes: list[str], variable: str) -> dict[str, Any]:
     return {node: task.variable_of(node, variable)["answer"] for node in nodes}
 
 
+def _refuse_in_inventory(task: Action, name: str) -> None:
+    """Refuse a decision for one run if the inventory has it, where it would hold for every later run."""
+    if not task.is_extra_variable(name) and (value := task.variable_of(task.node, name)) is not None:
+        raise RefusalError(
+            f"{name} = {format_value(value)} in the inventory: expected it only on the command line, because it is a "
+            f"decision for one run. Delete the line, and add -e {name}={format_value(value)} if you mean it"
+        )
+
+
 def plan_move(
     task: Action, *, nodes: list[str], answers: str, group: str = "", target: str = "", force: bool = False
 ) -> Result:
@@ -36,6 +48,8 @@ def plan_move(
     try:
         if len(clusters) > 1:
             raise RefusalError(f"Expected one cluster, not {', '.join(clusters)}: add --limit {clusters[0]}")
+        if force:
+            _refuse_in_inventory(task, "move_force")
         statuses, examined = _answers(task, nodes, answers), examined_of(nodes, task.hostvars)
         return move.plan(statuses, group.strip(), target.strip(), task.check_mode, force, examined=examined)
     except RefusalError as refusal:
@@ -90,6 +104,7 @@ def plan_removal(
     task: Action, *, node: str, cluster: str, nodes: list[str], present: list[str], answers: str
 ) -> Result:
     """Return the plan for removing a node, with the `remaining` nodes and a `summary`. Refuse an unsafe removal."""
+    _refuse_in_inventory(task, "cloudvip_removed_node")
     results = {name: {**task.variable_of(name, answers), EXAMINED: task.variable_of(name, EXAMINED)} for name in nodes}
     plan = removal.removal_plan(nodes, node, present, results, "answer")
     if problems := plan.pop("problems"):
@@ -170,9 +185,25 @@ def judge_drill(
     return {"well": result["well"], "summary": summary, "page": result["page"]}
 
 
-def list_cluster_resources(task: Action, *, nodes: list[str]) -> Result:
-    """Return a `text` that lists the nodes and cloud objects of each cluster."""
-    return {"text": "\n".join(removal.belongings(nodes, task.hostvars).splitlines())}
+def choose_teardown(task: Action, *, nodes: list[str]) -> Result:
+    """Return the clusters' `names`, a `text` that lists them, and the `name` of the one to remove if that is known.
+
+    Only the command line can answer in advance (`is_confirmed`). An answer in a file would hold for every later run.
+    """
+    names = list(dict.fromkeys(str(task.variable_of(node, "cloudvip_cluster")) for node in nodes))
+    found = {"names": names, "text": removal.belongings(nodes, task.hostvars), "is_confirmed": False}
+    if task.is_extra_variable("cloudvip_teardown"):
+        return {**found, "name": str(task.variable("cloudvip_teardown")), "is_confirmed": True}
+    return {**found, "name": names[0]} if len(names) == 1 else found
+
+
+def plan_teardown(task: Action, *, model: Model, nodes: list[str], is_shown: bool) -> Result:
+    """Return a `text` that lists what the nodes and the cloud would lose. With `is_shown`, also print it."""
+    deletions = task.variable_of(nodes[0], f"{cloud_of(model).role}_deletions", [])
+    text = removal.teardown_plan(model, facts_of(nodes, task.hostvars, {}).values(), deletions)
+    if is_shown:
+        task.display(text)
+    return {"text": text}
 
 
 def merge_histories(task: Action, *, nodes: list[str], results: str) -> Result:
@@ -205,7 +236,8 @@ FUNCTIONS = (
     plan_drill,
     plan_public_drill,
     judge_drill,
-    list_cluster_resources,
+    choose_teardown,
+    plan_teardown,
     merge_histories,
     summarise_teardown,
     summarise_update,

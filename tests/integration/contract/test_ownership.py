@@ -8,6 +8,7 @@ import pytest
 import yaml
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds import CLOUDS
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._operations.removal import without_vips
 
 from tests.integration.contract.tenancy import MACHINES, Site
 
@@ -296,3 +297,18 @@ def test_a_vip_is_deleted_only_with_state_absent_and_a_route_when_it_leaves_the_
     site.vips = lines
     site.teardown()
     assert cloud.snapshot() == before
+
+
+@each_cloud
+def test_a_teardown_announces_each_deletion_also_of_a_vip_that_the_inventory_has_lost(cloud):
+    site, _, _ = built(cloud)
+    lost = site.vip("shop")
+    public = assert_served(site)[plain(lost)]
+    site.vips.remove(lost)
+    before = cloud.snapshot()
+
+    planned = site.step("removable", without_vips(site.model()))
+
+    assert (planned["changed"], cloud.snapshot()) == (False, before)
+    assert {plain(lost), public} <= set(" ".join(planned["deletions"]).split())
+    assert [f"cloud: {each}" for each in planned["deletions"]] == site.teardown().changes

@@ -11,6 +11,7 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._operations.removal im
     belongings,
     removal_plan,
     removal_summary,
+    teardown_plan,
     teardown_summary,
     without_vips,
 )
@@ -113,3 +114,13 @@ def test_the_removal_summary_names_the_remaining_manual_steps() -> None:
 
     assert "keep it switched off. Delete a from hosts.yml now" in said
     assert removal_summary("web", "a", ["b", "c"], answers=True, check_mode=True).endswith("goes on with b, c.")
+
+
+def test_the_question_of_a_teardown_names_what_the_inventory_lacks() -> None:
+    empty = without_vips(model(TRANSIT))
+    fact = {"vips": [empty["absent"][0]["address"], "192.0.2.99"], "site": {"units": ["nginx"]}}
+
+    text = teardown_plan(empty, [fact, fact, {}], ["remove the public IP 203.0.113.7"])
+
+    assert f"  VIPs: transit {fact['vips'][0]}, 192.0.2.99 (not in the inventory)\n" in text
+    assert text.endswith("services that stop: nginx\n  in the cloud:\n  - remove the public IP 203.0.113.7")
