@@ -11,3 +11,11 @@ breaking_changes:
   - >-
     Routers whose firewall forwards everything, as those of 0.2.0 and earlier do, are refused until the inventory has
     ``cloudvip_forwarding: all`` to keep that, or ``routed`` to narrow it. They used to get a warning.
+  - >-
+    The reverse-path filter is no longer loosened on all interfaces, but only on the VIPs' interfaces and a router's first one, and not at all
+    on a node with one interface. The other interfaces get your distribution's setting back at the next boot. If asymmetric routes of your own
+    rely on the loose filter, set ``rp_filter = 2`` for their interfaces in a file of yours in ``/etc/sysctl.d``.
+bugfixes:
+  - >-
+    A former router went on forwarding until its next boot if it had a bridge or a tunnel, or if ``cloudvip_forwarding`` was not ``none``.
+    It now stops at once, while containers and VPNs keep their forwarding.

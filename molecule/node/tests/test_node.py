@@ -22,9 +22,9 @@ def test_forwarding_is_on_now_and_after_sysctl_is_reloaded(host: Host) -> None:
     assert host.sysctl("net.ipv4.ip_forward") == 1
 
 
-def test_the_reverse_path_filter_is_loose(host: Host, interface: str) -> None:
-    # The kernel uses the greater of the two values. 1 is strict, 2 is loose.
-    assert max(host.sysctl(f"net.ipv4.conf.{where}.rp_filter") for where in ("all", interface)) == 2
+def test_the_reverse_path_filter_of_a_node_with_one_interface_is_left_alone(host: Host, interface: str) -> None:
+    assert host.sysctl("net.ipv4.conf.all.rp_filter") == 1
+    assert f"{interface}.rp_filter" not in host.file("/etc/sysctl.d/zz-cloudvip.conf").content_string
 
 
 def test_icmp_redirects_are_off(host: Host, interface: str) -> None:

@@ -147,6 +147,7 @@ class Model(TypedDict, total=False):
     linger: bool
     lingering: list[str]
     strict_arp: dict[str, list[str]]
+    loose_interfaces: dict[str, list[str]]
 
     router: bool
     forwarding: str

@@ -25,7 +25,7 @@ from .mtu import check_mtus
 from .notify import parse_hooks
 from .ports import Port, bind, check_capacity, check_ipv6, is_routed, is_unattached, only_of_absent_pods, read_ports
 from .quorum import check_quorum_device
-from .routing import forwarding_of, routing_of
+from .routing import forwarding_of, loose_interfaces_of, routing_of
 from .services import absent_services, parse_services
 from .settings import check_names, check_switches, plain_settings, read_settings
 from .vips import (
@@ -124,6 +124,7 @@ def build(raw: object, settings: Settings) -> Model:
     if settings.quorum_device:
         model["quorum_device"] = str(settings.quorum_device)
     model |= linger_of(model, settings)
+    model |= loose_interfaces_of(model, settings)
     # In clouds where VIPs are objects, the cloud's role completes the model.
     return model if cloud and cloud.role and cloud.on_node else complete(model, {})
 

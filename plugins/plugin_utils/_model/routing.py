@@ -73,6 +73,21 @@ def forwarding_of(settings: Settings) -> str:
     return "all" if forwards_everything else "routed"
 
 
+def loose_interfaces_of(model: Model, settings: Settings) -> Model:
+    """Return the model's key with each node's interfaces on which a strict reverse-path filter would drop packets.
+
+    That takes a second way back to a client: another interface, or a VPN with the default route.
+    """
+    found = {}
+    for node, first in model["interfaces"].items():
+        ports = ((settings.facts or {})[node] or {})["vnics"]
+        if len(ports) > 1 or not ports[0].get("way_out", True):
+            bindings = (vip["bindings"].get(node) for group in model["groups"] for vip in group["vips"])
+            # A router also forwards by its first interface, and answers there the hosts behind the others.
+            found[node] = sorted({*(each["interface"] for each in bindings if each), *[first] * model["router"]})
+    return {"loose_interfaces": found} if found else {}
+
+
 def unnamed_forwarding(model: Model, settings: Settings) -> list[str]:
     """Return the refusal of a cluster whose nodes would forward packets that the inventory does not ask them to.
 

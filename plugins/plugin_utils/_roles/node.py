@@ -12,6 +12,7 @@ from .._agent import network
 from .._base.action import Action
 from .._clouds import cloud_of
 from .._engines import engine_of
+from . import former_router
 from .role import Result, RolePlanner
 
 _CHRONY, _SOURCES, _OCID = "/usr/sbin/chronyd", "/etc/chrony/sources.d/cloudvip.sources", "/etc/oci-utils.conf.d"
@@ -67,4 +68,12 @@ def plan_node(task: Action) -> Result:
     return {**task.gather_platform_facts(), **role.with_drift(role.plan())}
 
 
-FUNCTIONS = (plan_node,)
+def plan_former_router(task: Action, *, before: dict[str, str]) -> Result:
+    """Return the `command` by which a node that is no longer a router stops forwarding, or an empty list.
+
+    :param before: the kernel's settings from before the node became a router
+    """
+    return {"command": former_router.command(task, was_on=before["net.ipv4.ip_forward"] == "1")}
+
+
+FUNCTIONS = (plan_node, plan_former_router)

@@ -8,6 +8,14 @@
   failed_when: __node_conntrack.rc != 0 and node_model.get('sync_connections') is true
   when: node_model.router
 
+# Only `prune` loads this table, and no boot restores it.
+- name: Forwarding | Delete the table that has kept the interfaces of a former router apart
+  ansible.builtin.shell:
+    cmd: "! nft list table ip cloudvip_apart 2>/dev/null || nft delete table ip cloudvip_apart"
+  register: __node_apart
+  changed_when: __node_apart.stdout is truthy
+  when: node_model.router
+
 - name: Forwarding | Record the current sysctl values for teardown
   cloudvip.ha.record:
     role: node
@@ -38,7 +46,7 @@
   register: __node_present_settings
   changed_when: false
   check_mode: false
-  when: not (ansible_check_mode and __node_installed | default({}) is changed)
+  when: __node_kernel_names is truthy and not (ansible_check_mode and __node_installed | default({}) is changed)
 
 - name: Forwarding | Load the sysctls if the current values differ
   ansible.builtin.command:

@@ -6,7 +6,10 @@ from __future__ import annotations
 import os
 import shutil
 import subprocess
+import sys
 from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager
+from itertools import count
 from pathlib import Path
 from typing import Any
 
@@ -33,7 +36,7 @@ class Node:
         self.directory = directory
         self.namespace = f"cvnode-{os.getpid()}"
         (directory / "bin").mkdir()
-        for name in ("sysctl", "ip"):
+        for name in ("sysctl", "ip", "nft"):
             program = directory / "bin" / name
             program.write_text(f'#!/bin/sh\nexec nsenter --net=/run/netns/{self.namespace} {shutil.which(name)} "$@"\n')
             program.chmod(0o755)
@@ -43,7 +46,7 @@ class Node:
         done = subprocess.run([self.directory / "bin/sysctl", *arguments], capture_output=True, text=True, check=True)
         return done.stdout.splitlines()
 
-    def play(self, *arguments: str, router: bool = True, entries: str = "forwarding", **model: str) -> Played:
+    def play(self, *arguments: str, router: bool = True, entries: str = "forwarding", **model: object) -> Played:
         """Play the task files with these arguments of ansible-playbook, and further keys of the model."""
         vips = [{"bindings": {NODE: {"interface": interface}}} for interface in INTERFACES]
         variables: dict[str, Any] = {
@@ -105,28 +108,68 @@ def test_a_routers_sysctls_are_reloaded_when_they_drift_and_stay_until_the_entry
 
 
 @pytest.mark.root
-def test_a_node_that_is_no_router_keeps_ip_forward_and_gets_a_loose_rp_filter(node: Node) -> None:
-    played = node.play(router=False)
+def test_a_node_that_is_no_router_keeps_ip_forward_and_gets_a_loose_rp_filter_only_where_it_is_needed(
+    node: Node,
+) -> None:
+    keys = FORWARD, "net.ipv4.conf.all.rp_filter", "net.ipv4.conf.ens5/9.rp_filter"
 
-    assert played.good, played.output
-    assert node.sysctl(FORWARD, "net.ipv4.conf.all.rp_filter") == [f"{FORWARD} = 0", "net.ipv4.conf.all.rp_filter = 2"]
-    assert node.sysctl("--values", "net.ipv4.conf.ens5/9.rp_filter") == ["2"]
-    assert node.play(router=False).changes == 0
+    for loose, expected in (([], "1"), ([INTERFACES[0]], "2")):
+        played = node.play(router=False, loose_interfaces={NODE: loose})
+
+        assert played.good, played.output
+        assert node.sysctl("--values", *keys) == ["0", "1", expected]
+    assert node.play(router=False, loose_interfaces={NODE: loose}).changes == 0
+
+
+@contextmanager
+def host_behind(node: Node, interface: str, number: int) -> Iterator[str]:
+    """Connect the host 10.0.NUMBER.2 to a new interface of the node, and yield the host's namespace."""
+    name = f"{node.namespace}-{number}"
+    ns.create(name)
+    on_node = f"link add {interface} up type veth peer name eth0 netns {name}"
+    if interface == "docker0":
+        on_node = (
+            f"link add docker0 up type bridge\nlink add veth9 up master docker0 type veth peer name eth0 netns {name}"
+        )
+    on_host = f"link set eth0 up\naddress add 10.0.{number}.2/24 dev eth0\nroute add default via 10.0.{number}.1"
+    try:
+        for where, lines in (
+            (node.namespace, f"{on_node}\naddress add 10.0.{number}.1/24 dev {interface}"),
+            (name, on_host),
+        ):
+            subprocess.run(["ip", "-n", where, "-batch", "-"], input=lines + "\n", text=True, check=True)
+        yield name
+    finally:
+        ns.delete(name)
+
+
+def reaches(host: str, number: int) -> bool:
+    knock = f"import socket; socket.create_connection(('10.0.{number}.2', 9), 1)"
+    done = subprocess.run(["ip", "netns", "exec", host, sys.executable, "-c", knock], capture_output=True, check=False)
+    return b"ConnectionRefusedError" in done.stderr
 
 
 @pytest.mark.root
-@pytest.mark.parametrize(("before", "has_bridge", "after"), [("0", False, "0"), ("1", False, "1"), ("0", True, "1")])
-def test_a_former_router_forwards_as_it_did_before(node: Node, before: str, has_bridge: bool, after: str) -> None:
+@pytest.mark.parametrize(("before", "has_containers"), [("0", False), ("1", False), ("0", True)])
+def test_a_former_router_keeps_only_the_forwarding_that_its_owner_needs(
+    node: Node, before: str, has_containers: bool
+) -> None:
     node.sysctl("--write", f"{FORWARD}={before}")
-    assert node.play().good
-    if has_bridge:
-        subprocess.run(["ip", "-n", node.namespace, "link", "add", "docker0", "type", "bridge"], check=True)
+    subprocess.run(["ip", "-n", node.namespace, "link", "delete", INTERFACES[0]], check=True)
+    with ExitStack() as hosts:
+        names = (*INTERFACES, *["docker0"] * has_containers)
+        outer, _inner, *containers = (hosts.enter_context(host_behind(node, *each)) for each in zip(names, count(1)))
+        assert node.play().good
+        assert reaches(outer, 2)
 
-    keeping = "--extra-vars=node_keep_settings=true"
-    played = node.play(keeping, router=False, entries="forwarding prune", forwarding="none")
+        played = node.play("--extra-vars=node_keep_settings=true", router=False, entries="forwarding prune")
 
-    assert played.good, played.output
-    assert node.sysctl("--values", FORWARD) == [after]
+        assert played.good, played.output
+        assert reaches(outer, 2) is (before == "1")
+        for container in containers:
+            assert (reaches(container, 1), reaches(container, 2)) == (True, True)
+            assert node.play().good
+            assert reaches(outer, 2)
 
 
 def test_a_router_sends_no_redirects_from_the_interfaces_that_it_has() -> None:

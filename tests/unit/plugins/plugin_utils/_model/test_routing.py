@@ -239,3 +239,23 @@ def test_forwarding_that_the_inventory_does_not_name_is_refused_with_lines_that_
 )
 def test_declared_routers_and_groups_in_one_subnet_need_no_cloudvip_forwarding(pod, running):
     assert omitted(pod, running) == []
+
+
+@pytest.mark.parametrize(
+    ("count", "way_out", "vip", "loose"),
+    [
+        (1, True, TRANSIT, None),
+        (1, True, {**TRANSIT, "snat": True}, None),
+        (1, False, TRANSIT, ["eth0"]),
+        (2, True, {"name": "pod", "address": "10.1.0.100/24"}, ["eth1"]),
+        (2, True, {"name": "pod", "address": "10.1.0.100/24", "snat": True}, ["eth0", "eth1"]),
+    ],
+)
+def test_reverse_paths_are_checked_loosely_only_where_a_client_has_a_second_way_back(count, way_out, vip, loose):
+    facts = {
+        f"n{number}": {"vnics": [{**each, "way_out": way_out} for each in vnics(number)[:count]]} for number in (0, 1)
+    }
+
+    found = review([vip], Settings("web", list(facts), facts, cloud="none"))["model"]
+
+    assert found.get("loose_interfaces", {}).get("n0") == loose

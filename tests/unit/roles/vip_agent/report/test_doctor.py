@@ -224,6 +224,15 @@ def test_a_strict_rp_filter_is_a_warning(node: Node, kernel: Path, everywhere: i
     assert all("net.ipv4.conf.ens5.rp_filter=2" in f.remedy for f in findings)
 
 
+def test_a_strict_rp_filter_suits_a_node_with_one_interface(node: Node, kernel: Path) -> None:
+    (kernel / "conf/all/rp_filter").write_text("1\n")
+    only = {"mac": "02:00:17:00:00:03", "private_ip": "172.20.136.131", "interface": "ens3"}
+    node.routing = {"node": "vr1", "site": {"members": {"vr1": {"vnics": [only]}}}}
+    node.configure()
+
+    assert [f for f in doctor(node.mover) if "reverse-path" in f.text] == []
+
+
 def test_a_token_that_cannot_be_renewed_is_a_failure_even_while_the_old_one_is_valid(node: Node) -> None:
     node.mover.claim("main", 20)
     node.lab.fault(effect="status", status=503, service="federation")

@@ -9,7 +9,7 @@ from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
 FORWARD, ALL, OWN = "net.ipv4.ip_forward", "net.ipv4.conf.all.rp_filter", "net.ipv4.conf.ens5/9.rp_filter"
-OURS = {FORWARD: "1", ALL: "2", OWN: "2"}
+OURS = {FORWARD: "1", OWN: "2"}
 
 
 @pytest.fixture
@@ -31,13 +31,8 @@ def examine(tmp_path, monkeypatch):
     return examine
 
 
-def test_a_strict_rp_filter_for_all_interfaces_is_reported_but_is_not_a_defect(examine):
-    files = {"sysctl.conf": f"# CIS\n{ALL}=1"}
-
-    assert examine(files) == []
-    assert examine(files, {ALL: "1"}) == [
-        (ALL, "", f"is 1 in the kernel, and the playbook has set 2; line 2 of sysctl.conf ({ALL} = 1) overrides that")
-    ]
+def test_a_strict_rp_filter_for_all_interfaces_is_the_owners_choice(examine):
+    assert examine({"sysctl.conf": f"# CIS\n{ALL}=1"}, {ALL: "1"}) == []
 
 
 @pytest.mark.parametrize(

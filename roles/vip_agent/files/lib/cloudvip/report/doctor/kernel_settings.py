@@ -20,8 +20,6 @@ _LAST = "/etc/sysctl.conf"
 _TUNED = "/etc/systemd/system/multi-user.target.wants/tuned.service"
 _ASSIGNMENT = re.compile(r"\s*-?(\w[^\s=]*)\s*=\s*(.*?)\s*")
 _ALIASES = {"net.ipv4.conf.all.forwarding": "net.ipv4.ip_forward"}
-# The VIPs do not depend on these, because each of their interfaces has a value of its own.
-_DISPENSABLE = ("net.ipv4.conf.all.rp_filter", "net.ipv4.conf.default.rp_filter")
 
 
 class _Line(NamedTuple):
@@ -54,7 +52,7 @@ def differences(path: str, text: str) -> Iterator[Finding]:
 
 def _finding(own: _Line, value: str, last: _Line) -> Optional[Finding]:
     """Judge one setting. value: the kernel's; last: the line that wins when all files are loaded."""
-    is_overridden, is_needed = last.value != own.value, own.key not in _DISPENSABLE
+    is_overridden = last.value != own.value
     if value != own.value:
         text, remedy = (
             f"is {value} in the kernel, and the playbook has set {own.value}",
@@ -62,8 +60,8 @@ def _finding(own: _Line, value: str, last: _Line) -> Optional[Finding]:
         )
         if is_overridden:
             text, remedy = f"{text}; {last} overrides that", f"comment out that line, then: {remedy}"
-        return (defect if is_needed else warning)(own.key, text, remedy)
-    if not (is_overridden and is_needed):
+        return defect(own.key, text, remedy)
+    if not is_overridden:
         return None
     if last.path != _LAST or os.path.lexists(_TUNED):
         return defect(own.key, f"has to be {own.value}, and {last} will override that at boot", "comment out that line")

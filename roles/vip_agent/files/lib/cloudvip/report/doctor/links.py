@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Check that each VIP's interface exists, has a carrier and its own address, and has no strict reverse-path filter."""
+"""Check that each VIP's interface exists, has a carrier and its own address, and a suitable reverse-path filter."""
 
-from typing import Iterator
+from typing import Iterator, List
 
 from cloudvip.base.findings import PLAYBOOK, Finding, failure, ok, warning
 from cloudvip.base.interfaces import vip_interfaces
 from cloudvip.base.model import Vip
-from cloudvip.base.netdev import NetdevError, find, sysctl
+from cloudvip.base.netdev import Entry, NetdevError, find, sysctl
 from cloudvip.base.process import TimedOutError
 from cloudvip.base.uplinks import UPLINKS
 from cloudvip.engines.engine import is_active
@@ -33,7 +33,7 @@ def examine(node: ExaminedNode) -> Iterator[Finding]:
         if not problems:
             interface = find(node.interfaces, vip)
             name = interface.name if interface else vip.interface
-            yield ok(name, f"has {vip.primary or vip.mac}, a carrier and no strict reverse-path check")
+            yield ok(name, f"has {vip.primary or vip.mac} and a carrier")
 
 
 def _interface(node: ExaminedNode, vip: Vip) -> Iterator[Finding]:
@@ -56,7 +56,7 @@ def _interface(node: ExaminedNode, vip: Vip) -> Iterator[Finding]:
     if name != vip.interface:
         yield warning(name, f"was called {vip.interface} when it was configured", PLAYBOOK)
     # The kernel uses the higher of the global and the interface's rp_filter value; 1 is strict.
-    if max(sysctl(f"conf/{scope}/rp_filter") for scope in ("all", name)) == "1":
+    if len(_nics(node)) != 1 and max(sysctl(f"conf/{scope}/rp_filter") for scope in ("all", name)) == "1":
         text = "strict reverse-path check: a packet is dropped if the route to its sender uses another interface"
         key = f"net.ipv4.conf.{name.replace('.', '/')}.rp_filter"
         yield warning(name, text, f"sysctl -w {key}=2, and the same in /etc/sysctl.d")
@@ -64,8 +64,12 @@ def _interface(node: ExaminedNode, vip: Vip) -> Iterator[Finding]:
 
 def _own_address(node: ExaminedNode, vip: Vip) -> str:
     """Return the node's own address on a VIP's interface, or "" if the configuration has none."""
-    nics = node.config.site.get("members", {}).get(node.config.node, {}).get("vnics", ())
-    return vip.primary or next((nic["private_ip"] for nic in nics if nic["mac"].lower() == vip.mac), "")
+    return vip.primary or next((nic["private_ip"] for nic in _nics(node) if nic["mac"].lower() == vip.mac), "")
+
+
+def _nics(node: ExaminedNode) -> List[Entry]:
+    """Return the node's interfaces as the last run has found them."""
+    return list(node.config.site.get("members", {}).get(node.config.node, {}).get("vnics", ()))
 
 
 def _restore_command(node: ExaminedNode, name: str, own: str) -> str:
