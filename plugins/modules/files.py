@@ -36,7 +36,7 @@ options:
         type: str
         default: "0644"
       reader:
-        description: Internal to the collection. If this user exists, the file gets the user's primary group.
+        description: If this user exists, the file gets the user's primary group.
         type: str
       hidden_keys:
         description:

@@ -11,6 +11,7 @@ from typing import Any
 from .._agent.site import site_changes
 from .._base.action import Action
 from .._base.problems import RefusalError, length_problems
+from .._base.sealing import sealed_model
 from .._base.settings import TABLE, Settings
 from .._base.types import Model
 from .._clouds import cloud_named
@@ -83,7 +84,8 @@ class ClusterInputs:
     def running(self) -> Result:
         """Return the `model` of the configuration deployed on the nodes, or the `problem` that prevents building it."""
         facts = inputs.facts_of(self.nodes, self._task.hostvars, {})
-        return review.deployed_model(self._task.variable("node_vips"), self.settings(facts=facts))
+        found = review.deployed_model(self._task.variable("node_vips"), self.settings(facts=facts))
+        return {"model": sealed_model(found["model"])} if "model" in found else found
 
     def intended(self) -> Model:
         """Return the model that a run would build from the inventory. Raises RefusalError."""
@@ -113,7 +115,7 @@ class ClusterInputs:
         model = reviewed["model"]
         omitted = omissions(model, self._task.variable("node_vips"), settings, partial(self._is_written, settings))
         omitted += unnamed_forwarding(model, settings)
-        return {"model": model, "site_changes": site_changes(model, facts), "omissions": omitted}, []
+        return {"model": sealed_model(model), "site_changes": site_changes(model, facts), "omissions": omitted}, []
 
     def _is_written(self, settings: Settings, name: str, node: str) -> bool:
         """Return whether a node's setting has a value from the user, which the role's input does not show."""

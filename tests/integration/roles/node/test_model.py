@@ -205,3 +205,21 @@ def test_an_unreachable_node_stops_only_its_own_cluster_and_the_error_names_the_
     stored = played.output.partition("Model | Store the model")[2]
     assert "ok: [c1]" in stored
     assert "ok: [a" not in stored
+
+
+def test_the_model_has_no_argument_of_a_check_or_a_test(tmp_path: Path) -> None:
+    web, script = cluster("a", "pacemaker", 1, {}), {"type": "script", "command": "/usr/bin/ask -pcanary"}
+    web["vars"] |= {
+        "cloudvip_checks": [{"name": "db", **script}],
+        "cloudvip_services": [{"name": "web", "unit": "web", "check": script, "test": "ask -pcanary"}],
+    }
+    tasks = [
+        {"ansible.builtin.set_fact": {"cloudvip_vnic": "{{ test_vnic }}", "cacheable": True}},
+        {"ansible.builtin.include_role": {"name": "cloudvip.ha.node", "tasks_from": "fit"}},
+    ]
+    playbook = [{"hosts": "cloudvip", "gather_facts": False, "tasks": tasks}]
+
+    played = play(tmp_path, playbook, {"cloudvip": {"children": {"a": web}}}, "-vvv")
+
+    assert played.good, played.output
+    assert ("/usr/bin/ask" in played.output, "canary" in played.output) == (True, False)
