@@ -15,6 +15,8 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._run import cluster
 
 NODES = ["n1", "n2"]
 SUBNETS = range(3)
+# What the nodes need of a VIP's object, in any cloud.
+CLOUD_OBJECT = {"subnet_id": "ocid1.subnet.a", "routes": [], "anchors": {}}
 
 
 def bare_fact(number):
@@ -90,7 +92,7 @@ class Nodes:
         """Write the nodes' config.json as a run does, read their facts again, and return the model."""
         model = self.plan(text)
         addresses = [vip["address"] for group in model["groups"] for vip in group["vips"]]
-        completed = complete(model, {address: {"id": address, "subnet_id": "ocid1.subnet.a"} for address in addresses})
+        completed = complete(model, {address: {"id": address, **CLOUD_OBJECT} for address in addresses})
         known = known_generations(self.facts.values())
         for node in nodes:
             path = self.directory / f"{node}.json"

@@ -41,7 +41,8 @@ def draw_vip(draw, subnet, host, is_router, cloud):
 
 def draw_inventory(draw):
     """Return the variables of a valid cluster."""
-    cloud, engine = draw.choice(["oci", "none"]), draw.choice(["pacemaker", "pacemaker", "keepalived", "external"])
+    cloud = draw.choice(["oci", "aws", "none"])
+    engine = draw.choice(["pacemaker", "pacemaker", "keepalived", "external"])
     subnets, is_router = SUBNETS[: draw.randint(1, 3)], draw.random() < 0.6
     vips = [draw_vip(draw, net, host, is_router, cloud) for net in subnets for host in (50, 51)[: draw.randint(1, 2)]]
     group = some(draw, group="edge")
@@ -51,8 +52,8 @@ def draw_inventory(draw):
     if cloud == "oci" and is_router and len(subnets) > 1:
         found["pods"] = [found["vips"].pop() | {"subnet_id": "ocid1.subnet.a"}]
     services = [{"name": "web", "unit": "nginx"}, {"name": "db", "unit": "mariadb", "essential": False}]
-    if (engine, cloud) == ("pacemaker", "oci"):
-        found |= {"fencing": "oci", "fencing_tag": "ops.cluster=web"}
+    if engine == "pacemaker" and cloud != "none":
+        found |= {"fencing": cloud} | ({"fencing_tag": "ops.cluster=web"} if cloud == "oci" else {})
         services[:0] = some(draw, disk={"name": "disk", "agent": "ocf:heartbeat:Dummy"}).values()
     found |= some(draw, services=[each | group for each in services], notify=[{"command": "/bin/true"}])
     if engine == "external":
