@@ -246,6 +246,7 @@ options:
       - Whether to delete the cluster's nodes that are not in O(nodes). Otherwise a new node that gets the corosync id
         of an old one would also get its attributes, such as standby.
       - Remote nodes and guest nodes stay.
+      - The module fails if such a node is not fenced yet and may still run a resource that must not run twice.
     type: bool
     default: false
   end_maintenance:
@@ -327,7 +328,7 @@ from xml.etree.ElementTree import Element
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils import _cib, _cib_groups, _cib_simulation
+from ..module_utils import _cib, _cib_groups, _cib_simulation, _unfenced
 from ..module_utils._unexpected import run_module
 
 TOOLS = ("cibadmin", "crm_verify", "crm_diff", "crm_mon", "crm_resource", "crm_attribute", "crm_node")
@@ -608,6 +609,7 @@ def run(module: AnsibleModule, cluster: PacemakerClient) -> Dict[str, Any]:
     changed = _cib.serialise(before) != _cib.serialise(after)
     in_maintenance = _cib.in_maintenance(before, params["nodes"]) if params["end_maintenance"] else []
     former_nodes = _cib.former_nodes(before, params["nodes"]) if params["purge_nodes"] else []
+    refuse_unfenced(cluster, former_nodes, params["nodes"])
     shown = [f"node {node}\n" for node in former_nodes] + [f"node {node} maintenance=true\n" for node in in_maintenance]
     shown += ["property maintenance-mode=true\n"] if stop_mode else []
     unprobed = _cib.failed_probes(before)
@@ -676,6 +678,13 @@ def run(module: AnsibleModule, cluster: PacemakerClient) -> Dict[str, Any]:
         for warning in _cib.maintenance_warnings(status, request):
             module.warn(warning)
     return result
+
+
+def refuse_unfenced(cluster: PacemakerClient, former_nodes: List[str], members: List[str]) -> None:
+    """Raise CibError if deleting a node would end the wait for its fencing."""
+    unfenced = _unfenced.unfenced(cluster.status()) if former_nodes else {}
+    for node in (node for node in former_nodes if node in unfenced):
+        raise _cib.CibError(_unfenced.refusal(node, unfenced[node], " or ".join(members)))
 
 
 def simulate_change(params: Dict[str, Any], cluster: PacemakerClient, old: str, new: str) -> None:

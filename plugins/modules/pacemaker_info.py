@@ -54,6 +54,14 @@ quorum:
   description: The votes of the running corosync, as C(corosync-quorumtool -s) prints them. Empty if it does not run.
   returned: success
   type: str
+unfenced:
+  version_added: 0.9.0
+  description:
+    - The lost nodes that are not known to be off, each with the resources that it may still run and that must not run
+      twice. Empty if Pacemaker does not run.
+  returned: success
+  type: dict
+  sample: {n3: [cloudvip.service.data]}
 services:
   description:
     - The states of the services C(pacemaker), C(corosync) and C(corosync-qdevice), by their names.
@@ -124,6 +132,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils import _cib
 from ..module_utils._maintenance import MAINTENANCE_FILE
 from ..module_utils._unexpected import run_module
+from ..module_utils._unfenced import unfenced
 
 SERVICES = ("pacemaker", "corosync", "corosync-qdevice", "cloudvip-vrrp")
 # The keys to read from corosync-cmapctl. Not all of `totem.`, because a foreign corosync.conf may put its secret key
@@ -193,6 +202,8 @@ def main() -> None:
         module.fail_json(msg=str(error))
     # If corosync runs but corosync-cmapctl fails, the quorum is unknown, so the module fails.
     runs = services["corosync"]["state"] == "active"
+    has_pacemaker = services["pacemaker"]["state"] == "active"
+    status = run("crm_mon", "--one-shot", "--output-as=xml", check_rc=False) if has_pacemaker else ""
     result: Dict[str, Any] = {
         "key": digest(key) if key else "",
         "new_key": {"hash": digest(new_key), "size": len(new_key)} if os.path.exists(new_path) else {},
@@ -200,6 +211,7 @@ def main() -> None:
         "running": run("corosync-cmapctl", *CMAP_KEYS) if runs else "",
         # Without quorum, the exit status is not 0.
         "quorum": run("corosync-quorumtool", "-s", check_rc=False) if runs else "",
+        "unfenced": unfenced(status),
         "services": services,
         "maintenance": os.path.exists(MAINTENANCE_FILE),
         "was_stopped": False,

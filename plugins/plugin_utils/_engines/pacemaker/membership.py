@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
+from ....module_utils import _unfenced
 from ..._base.problems import RefusalError
 from ..._base.types import Model
 from . import combined, corosync, new_key, owner
@@ -58,6 +59,7 @@ def pacemaker_membership(
         *_new_names(members, model, mark),
         *_new_addresses(members, model["addresses"]),
         *_forgotten(members, model["addresses"], leaving),
+        *_unfenced_nodes(members, model["addresses"]),
         *_lost_references(members, model),
     ]
     if not problems:
@@ -231,6 +233,20 @@ def _forgotten(current: Mapping[str, NodeState], addresses: Mapping[str, str], l
                 "would go on to claim the VIPs. Put it back into hosts.yml, and run playbooks/remove_node.yml with "
                 f"-e cloudvip_removed_node={node.name}; or switch it off first"
             )
+
+
+def _unfenced_nodes(current: Mapping[str, NodeState], addresses: Mapping[str, str]) -> Iterable[str]:
+    """Return a refusal for each machine that may still run a disk, and that the inventory omits or replaces.
+
+    The fence device would lose the machine, or switch its successor off in its place.
+    """
+    refusals: dict[str, str] = {}
+    for member, state in current.items():
+        staying = {node.name for node in _view(state) if addresses.get(node.name) == node.address}
+        for node, resources in state.get("unfenced", {}).items():
+            if node not in staying:
+                refusals.setdefault(node, f"{_unfenced.refusal(node, resources, member)}\nNothing was touched.")
+    return refusals.values()
 
 
 def _lost_references(current: Mapping[str, NodeState], model: Model) -> Iterator[str]:

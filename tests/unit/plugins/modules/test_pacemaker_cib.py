@@ -438,12 +438,25 @@ def test_purge_nodes_removes_a_departed_node_but_keeps_remote_nodes(run: Run, cl
     answer = push(run, purge_nodes=True)
 
     assert answer["changed"] is True
-    assert cluster.calls() == [READY, QUERY, "crm_node --force --remove", QUERY, READY]
+    assert cluster.calls() == [READY, QUERY, READY, "crm_node --force --remove", QUERY, READY]
     assert answer["diff"]["before"].startswith("node vr3\n")
     assert (predicted["changed"], predicted["diff"]) == (True, answer["diff"])
     known = [node.get("uname") for node in ET.fromstring(cluster.cib.read_text()).iter("node")]
     assert known == ["vr1", "vr2", "far"]
     assert push(run, purge_nodes=True)["changed"] is False
+
+
+@pytest.mark.parametrize("check", [True, False])
+def test_purge_nodes_keeps_an_unfenced_node_that_may_run_a_disk(run: Run, cluster: Cluster, check: bool) -> None:
+    before = cluster.cib.read_text()
+    status = cluster.status.read_text().replace("</nodes>", '<node name="vr3" online="false" unclean="true"/></nodes>')
+    disk = '<resource id="data" resource_agent="ocf:heartbeat:Filesystem"><node name="vr3"/></resource>'
+    cluster.status.write_text(status.replace("</resources>", f"{disk}</resources>"))
+
+    answer = push(run, purge_nodes=True, check=check)
+
+    assert "on vr1 or vr2: stonith_admin --confirm vr3" in answer["msg"]
+    assert cluster.cib.read_text() == before
 
 
 def test_a_resource_without_an_agent_is_refused(run: Run, cluster: Cluster) -> None:

@@ -33,6 +33,7 @@ def node(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """The directory of a fake node, whose file `state` holds the state of the cluster's units."""
     shown = f"for unit in state state state consumer; do cat {tmp_path}/$unit; echo; done"
     scripts = {"corosync-cmapctl": "echo 'nodelist.node.0.name (str) = n1'", "corosync-quorumtool": "echo No; exit 2"}
+    scripts["crm_mon"] = f"cat {tmp_path}/status.xml"
     for name, script in {"systemctl": shown, **scripts}.items():
         (tmp_path / name).write_text(f"#!/bin/sh\n{script}\n")
         (tmp_path / name).chmod(0o755)
@@ -109,6 +110,15 @@ def test_a_resource_gets_its_agent_and_its_vip_group_from_its_template(node: Pat
     result = run(pacemaker_info.main, corosync=str(node), cib=str(node / "cib.xml"))
 
     assert result["resources"] == [{"id": "vips", "agent": "ocf:cloudvip:vips", "group": "main", "revision": ""}]
+
+
+def test_a_running_pacemaker_names_the_unfenced_nodes_unless_it_does_not_answer(node: Path, run: Run) -> None:
+    (node / "state").write_text("ActiveState=active\nUnitFileState=enabled\n")
+    assert run(pacemaker_info.main, corosync=str(node), cib=str(node / "none"))["unfenced"] == {}
+    lost, disk = '<node name="n3" unclean="true"/>', '<resource id="data" resource_agent="ocf:heartbeat:Filesystem"/>'
+    (node / "status.xml").write_text(f"<result><nodes>{lost}</nodes><resources>{disk}</resources></result>")
+
+    assert run(pacemaker_info.main, corosync=str(node), cib=str(node / "none"))["unfenced"] == {"n3": ["data"]}
 
 
 def test_a_truncated_cib_file_is_treated_as_having_no_resources(node: Path, run: Run) -> None:

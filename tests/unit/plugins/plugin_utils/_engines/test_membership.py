@@ -200,6 +200,20 @@ def test_a_running_member_that_is_missing_from_the_inventory_is_refused_unless_i
     assert ["cloudvip_removed_node=n3" in problem for problem in found["problems"]] == [True] * refused
 
 
+@pytest.mark.parametrize(
+    ("n3", "refused"),
+    [({}, True), ({"n3": "192.0.2.99"}, True), ({"n4": ADDRESSES["n3"]}, True), ({"n3": ADDRESSES["n3"]}, False)],
+    ids=["removed", "replaced", "renamed", "absent"],
+)
+def test_a_node_that_may_still_run_a_disk_stays_until_it_is_known_to_be_off(n3: dict[str, str], refused: bool) -> None:
+    member = look("n1", "n2", "n3", unfenced={"n3": ["cloudvip.service.data"]})
+    addresses = {"n1": ADDRESSES["n1"], "n2": ADDRESSES["n2"], **n3}
+
+    found = judge({"n1": member, "n2": member}, addresses=addresses)["problems"]
+
+    assert ["on n1: stonith_admin --confirm n3\n" in problem for problem in found] == [True] * refused
+
+
 def test_members_of_different_clusters_are_refused_by_name() -> None:
     (problem,) = judge({"n1": look("n1", "n2"), "n2": look("n1", "n2"), "n3": look("n3", "n4", key="z")})["problems"]
 
