@@ -64,7 +64,7 @@ unfenced:
   sample: {n3: [cloudvip.service.data]}
 services:
   description:
-    - The states of the services C(pacemaker), C(corosync) and C(corosync-qdevice), by their names.
+    - The states of the services C(pacemaker), C(corosync), C(corosync-qdevice) and C(pcsd), by their names.
     - Also that of C(cloudvip-vrrp), which is only on nodes that the role P(cloudvip.ha.keepalived#role) has set up.
   returned: success
   type: dict
@@ -73,6 +73,13 @@ services:
     corosync: {state: active, enabled: false, installed: true}
     corosync-qdevice: {state: inactive, enabled: false, installed: true}
     cloudvip-vrrp: {state: inactive, enabled: false, installed: false}
+pcs:
+  version_added: 0.9.0
+  description: Whether the role P(cloudvip.ha.pacemaker#role) has set the present C(password) of the user C(hacluster),
+    and has started the C(daemon) pcsd for it.
+  returned: success
+  type: dict
+  sample: {password: true, daemon: true}
 maintenance:
   description: Whether C(cloudvip maintenance on) has taken the node out of service.
   returned: success
@@ -131,10 +138,11 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils import _cib
 from ..module_utils._maintenance import MAINTENANCE_FILE
+from ..module_utils._record import pcs
 from ..module_utils._unexpected import run_module
 from ..module_utils._unfenced import unfenced
 
-SERVICES = ("pacemaker", "corosync", "corosync-qdevice", "cloudvip-vrrp")
+SERVICES = ("pacemaker", "corosync", "corosync-qdevice", "cloudvip-vrrp", "pcsd")
 # The keys to read from corosync-cmapctl. Not all of `totem.`, because a foreign corosync.conf may put its secret key
 # there.
 CMAP_KEYS = (
@@ -213,6 +221,7 @@ def main() -> None:
         "quorum": run("corosync-quorumtool", "-s", check_rc=False) if runs else "",
         "unfenced": unfenced(status),
         "services": services,
+        "pcs": pcs.opened(),
         "maintenance": os.path.exists(MAINTENANCE_FILE),
         "was_stopped": False,
         "resources": [],

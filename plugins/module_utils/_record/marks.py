@@ -21,6 +21,10 @@ Entry = Tuple[str, str, Dict[str, Any]]
 KEY = "/etc/corosync/authkey"
 HOSTS_BLOCK = re.compile(rb"(?ms)^# BEGIN cloudvip cluster (\S+)\n.*?^# END cloudvip cluster \1\n")
 CONFIGURATIONS = {"pacemaker": "/etc/corosync/corosync.conf", "keepalived": "/etc/keepalived/keepalived.conf"}
+# The beginning of the salt with which the role `pacemaker` hashes the password of hacluster.
+SALT = b"cloudvip"
+# A text in the record of releases up to 0.8.0, which have set that password with a random salt.
+RANDOM_SALT = "hacluster also keeps its password"
 
 _UNITS = "/etc/systemd/system"
 _ARCHIVE = "/usr/lib/cloudvip/cloudvip.zip"

@@ -43,8 +43,13 @@ def has_user(name: str) -> bool:
 
 def converged(role: str) -> Dict[str, Any]:
     """Return a role's entry from its last complete run: its `version` and `declared` lists. Empty if there is none."""
+    return entry_of("converged", role)
+
+
+def entry_of(kind: str, name: str) -> Dict[str, Any]:
+    """Return one entry of the record. Empty if there is none, or if the record cannot be read."""
     with suppress(OSError, ValueError, KeyError, TypeError):
-        return dict(json.loads((disk.local(DIRECTORY) / "record.json").read_text())["converged"][role])
+        return dict(json.loads((disk.local(DIRECTORY) / "record.json").read_text())[kind][name])
     return {}
 
 
@@ -151,7 +156,8 @@ class Record:
     def add_watched(self, role: str, path: Path, description: str) -> None:
         """Record the checksum of a path that another program changes for the role, so that a teardown can report it."""
         if str(path) not in self.entries["watched"]:
-            self.entries["watched"][str(path)] = {"role": role, "what": description, "digest": disk.tree_digest(path)}
+            self.entries["watched"][str(path)] = {"role": role, "digest": disk.tree_digest(path)}
+        self.entries["watched"][str(path)]["what"] = description
 
     def restore(self, path: Path) -> None:
         """Delete a recorded file, or restore the original that it replaced, and drop its entry."""

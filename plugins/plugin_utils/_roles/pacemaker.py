@@ -130,13 +130,15 @@ class PacemakerPlanner(RolePlanner):
             raise RefusalError(self._prediction["msg"])
 
     def other_work(self) -> Iterator[str]:
-        """Yield reasons to run the role: a differing CIB, a pcs password to verify, or disabled repositories."""
+        """Yield reasons to run the role: a differing CIB, the password of pcs, or disabled repositories."""
         if self._prediction.get("failed"):
             yield "the CIB could not be compared"
         elif self._prediction.get("changed"):
             yield _CIB_DIFFERS
         if self.internal("pcs_password"):
             yield "the password of pcs has to be tried"
+        elif self.internal("state")["pcs"]["password"]:
+            yield "the password of pcs has to be locked"
         yield from (f"the repository {name} is disabled" for name in self.planned["repositories"])
 
     @property

@@ -17,3 +17,7 @@
 - name: Authenticate pcs between the nodes
   ansible.builtin.include_tasks: pcs.yml
   when: __pacemaker_pcs_password | length > 0
+
+- name: Close the access to pcsd that an earlier run has opened
+  ansible.builtin.include_tasks: pcs_off.yml
+  when: __pacemaker_pcs_password | length == 0 and __pacemaker_state.pcs.password

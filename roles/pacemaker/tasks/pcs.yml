@@ -3,24 +3,25 @@
   cloudvip.ha.record:
     role: pacemaker
     units: [pcsd.service]
-    watched:
-      /var/lib/pcsd: the tokens with which the nodes command each other. The user hacluster also keeps its password
+    watched: "{{ __pacemaker_pcs_tokens }}"
 
 # `chpasswd` gets only a hash. The password never appears on a command line, because `printf` is a shell builtin.
+# The salt marks the password as the role's: see module_utils/_record/pcs.py.
 - name: Pcs | Set the password of the user hacluster
   ansible.builtin.shell:
     cmd: |
       set -o pipefail
       IFS= read -r password
       present=$(getent shadow hacluster | cut --delimiter=: --fields=2)
-      case $present in '$6$'*)
+      case $present in '$6${{ 'cloudvip' if __pacemaker_state.pcs.password else '' }}'*)
         salt=${present#'$6$'}
         salt=${salt%%'$'*}
         test "$(printf '%s\n' "$password" | openssl passwd -6 -salt "$salt" -stdin)" != "$present" || exit 0
       esac
       echo changed
       {{ 'exit 0' if ansible_check_mode else '' }}
-      printf 'hacluster:%s\n' "$(printf '%s\n' "$password" | openssl passwd -6 -stdin)" | chpasswd --encrypted
+      salt=cloudvip$(openssl rand -base64 6 | tr + .) || exit
+      printf 'hacluster:%s\n' "$(printf '%s\n' "$password" | openssl passwd -6 -salt "$salt" -stdin)" | chpasswd --encrypted
     executable: /bin/bash
     stdin: "{{ __pacemaker_pcs_password }}"
   register: __pacemaker_password

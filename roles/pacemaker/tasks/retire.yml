@@ -15,3 +15,7 @@
 - name: Retire | Stop Pacemaker if it currently manages the VIPs
   ansible.builtin.include_tasks: stop.yml
   when: __pacemaker_plan.is_in_charge
+
+- name: Retire | Close the access to pcsd that an earlier run has opened, unless the cluster has become the user's
+  ansible.builtin.include_tasks: pcs_off.yml
+  when: __pacemaker_state.pcs.password and not __pacemaker_plan.has_foreign_conf

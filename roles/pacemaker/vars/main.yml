@@ -106,6 +106,9 @@ __pacemaker_certificate_marker: >-
   | hash('sha256') | truncate(16, true, '') }}
 # The password as a string, even if the inventory has a number or null.
 __pacemaker_pcs_password: "{{ pacemaker_pcs_password | default('', true) | string }}"
+# The entry of the node's record for the files that pcs writes.
+__pacemaker_pcs_tokens:
+  /var/lib/pcsd: the tokens with which the nodes command each other
 
 # The state that drift detection compares with the node: see Declaration in plugins/plugin_utils/_roles/role.py.
 __pacemaker_declared:

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import json
 import subprocess
 from pathlib import Path
 
@@ -22,10 +23,10 @@ MODEL = {
     "addresses": {"vr1": "192.0.2.11", "vr2": "192.0.2.12"},
 }
 PASSWORD = "it's a $secret \\n"
-# Stubs that keep each node's password hash in the file `shadow`, and create `known` once pcs is authenticated.
+# Stubs that keep each node's password hash in its /etc/shadow, and create `known` once pcs is authenticated.
 PROGRAMS = {
-    "getent": 'echo "hacluster:$(cat "$home/shadow"):20000::::::"',
-    "chpasswd": 'test "$*" = --encrypted && sed \'s/^hacluster://\' >"$home/shadow"',
+    "getent": 'cat "$home/etc/shadow"',
+    "chpasswd": 'test "$*" = --encrypted && cat >"$home/etc/shadow"',
     "pcs": """
       if test "$1" = status; then test -e "$home/known"; exit; fi
       cat >"$home/password"
@@ -37,9 +38,9 @@ PROGRAMS = {
 
 @pytest.fixture
 def nodes(tmp_path: Path) -> Nodes:
-    nodes = Nodes(tmp_path, NAMES)
+    nodes = Nodes(tmp_path, NAMES, skipped=("converge", "resources"))
     for name in NAMES:
-        (tmp_path / name / "shadow").write_text("!\n")
+        (tmp_path / name / "etc/shadow").write_text("hacluster:!\n")
     for program, text in PROGRAMS.items():
         path = tmp_path / "bin" / program
         path.write_text(f'#!/bin/sh\nhome={tmp_path}/$NODE\necho "$NODE {program} $*" >>{tmp_path}/calls\n{text}\n')
@@ -49,11 +50,11 @@ def nodes(tmp_path: Path) -> Nodes:
 
 def prepare(nodes: Nodes, password: str = PASSWORD) -> tuple[bool, int, str]:
     inputs = {"cloudvip_nodes": NAMES, "cloudvip_model": MODEL, "pacemaker_pcs_password": password}
-    return nodes.play("pacemaker", "plan", "pcs", **inputs)
+    return nodes.play("pacemaker", "main", **inputs)
 
 
 def hashes(nodes: Nodes) -> list[str]:
-    return [(nodes.root / name / "shadow").read_text().strip() for name in NAMES]
+    return [(nodes.root / name / "etc/shadow").read_text().strip().split(":")[1] for name in NAMES]
 
 
 def test_every_node_gets_the_pcs_password_and_is_authenticated_to_the_others(nodes: Nodes) -> None:
@@ -76,6 +77,37 @@ def test_every_node_gets_the_pcs_password_and_is_authenticated_to_the_others(nod
     good, changed, output = prepare(nodes, "another")
     assert (good, changed) == (True, len(NAMES)), output
     assert not set(before) & set(hashes(nodes))
+
+
+def has_pcsd(nodes: Nodes, name: str) -> list[bool]:
+    return [(nodes.root / name / state / "pcsd.service").exists() for state in ("running", "enabled")]
+
+
+def test_deleting_the_password_locks_it_and_stops_pcsd_unless_that_ran_before(nodes: Nodes) -> None:
+    (nodes.root / "vr2/running/pcsd.service").touch()
+    prepare(nodes)
+
+    good, _, output = prepare(nodes, "")
+
+    assert (good, hashes(nodes)) == (True, ["!", "!"]), output
+    assert (has_pcsd(nodes, "vr1"), has_pcsd(nodes, "vr2")) == ([False, False], [True, True])
+
+
+def test_the_password_of_release_0_8_is_locked_once_and_a_later_one_of_the_user_stays(nodes: Nodes) -> None:
+    what = "the tokens with which the nodes command each other. The user hacluster also keeps its password"
+    record = nodes.root / "vr1/var/lib/cloudvip-record/record.json"
+    record.parent.mkdir(parents=True)
+    watched = {"/var/lib/pcsd": {"role": "pacemaker", "what": what, "digest": ""}}
+    record.write_text(json.dumps({"version": 1, "watched": watched}))
+
+    for expected in (["!", "$6$salt$hash"], ["$6$salt$hash"] * 2):
+        nodes.run("pcsd.service")
+        for name in NAMES:
+            (nodes.root / name / "etc/shadow").write_text("hacluster:$6$salt$hash\n")
+        good, _, output = prepare(nodes, "")
+
+        assert (good, hashes(nodes)) == (True, expected), output
+        assert [any(has_pcsd(nodes, name)) for name in NAMES] == [each != "!" for each in expected]
 
 
 def test_a_failed_pcs_authentication_names_the_port_and_not_the_password(nodes: Nodes) -> None:

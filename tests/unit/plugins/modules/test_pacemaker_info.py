@@ -31,7 +31,7 @@ CIB = """<cib><configuration><resources>
 @pytest.fixture
 def node(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """The directory of a fake node, whose file `state` holds the state of the cluster's units."""
-    shown = f"for unit in state state state consumer; do cat {tmp_path}/$unit; echo; done"
+    shown = f"for unit in state state state consumer consumer; do cat {tmp_path}/$unit; echo; done"
     scripts = {"corosync-cmapctl": "echo 'nodelist.node.0.name (str) = n1'", "corosync-quorumtool": "echo No; exit 2"}
     scripts["crm_mon"] = f"cat {tmp_path}/status.xml"
     for name, script in {"systemctl": shown, **scripts}.items():
@@ -39,6 +39,7 @@ def node(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
         (tmp_path / name).chmod(0o755)
     (tmp_path / "state").write_text("ActiveState=inactive\nUnitFileState=\n")
     (tmp_path / "consumer").write_text("ActiveState=inactive\nUnitFileState=static\n")
+    monkeypatch.setenv("CLOUDVIP_ROOT", str(tmp_path))
     monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
     monkeypatch.setattr(AnsibleModule, "get_bin_path", lambda _module, name, **_: str(tmp_path / name))
     return tmp_path

@@ -254,6 +254,7 @@ def test_a_foreign_cluster_that_has_replaced_ours_is_left_running(node: Node) ->
     node.build_cluster()
     node.put(CONF, "cluster_name: theirs\n")
     node.put(KEY, "theirs")
+    node.put(f"{KEY}.new", "their next key")
     before = {path: state for path, state in node.state().items() if "cloudvip-record" not in path}
 
     node.remove()
