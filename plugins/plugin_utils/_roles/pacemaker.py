@@ -15,8 +15,9 @@ from .._base.problems import RefusalError
 from .._base.types import Model
 from .._engines import systemd
 from .._engines.pacemaker import agents, devices, plan, repositories
+from .._engines.pacemaker.membership import users_resources
 from .._engines.pacemaker.plan import PacemakerCluster
-from .._engines.pacemaker.resources import AGENT, pacemaker_resources, running_resources
+from .._engines.pacemaker.resources import AGENT, no_quorum_policy, pacemaker_resources, running_resources
 from .._engines.pacemaker.services import check_properties
 from .._inventory.inputs import facts_of
 from .._model.devices import fence_devices
@@ -98,6 +99,9 @@ class PacemakerPlanner(RolePlanner):
         planned = pacemaker_resources(self.model, self.input("revisions"), units, int(self.input("token")))
         # The entry point `vips` may run without a plan.
         serving = (self.internal("plan") or {}).get("serving", self.nodes)
+        states = [self.task.variable_of(node, "__pacemaker_state") for node in self.nodes]
+        policy = no_quorum_policy(self.model, any(not state or users_resources(state) for state in states))
+        properties = {**self.internal("properties"), "no-quorum-policy": policy, **planned["properties"]}
         return {
             **planned,
             "nodes": serving,
@@ -105,7 +109,7 @@ class PacemakerPlanner(RolePlanner):
             # only when all remaining nodes are in service.
             "purge_nodes": len(serving) == len(self.input("nodes")),
             "resource_defaults": self.input("resource_defaults"),
-            "properties": {**self.internal("properties"), **planned["properties"], **self.input("properties")},
+            "properties": {**properties, **self.input("properties")},
             "protected_agent": AGENT,
             "running": running_resources(self.model, facts_of(self.nodes, self.task.hostvars, {})),
             # A switch to another engine, or an interrupted teardown, leaves Pacemaker in maintenance mode.

@@ -76,7 +76,6 @@ __pacemaker_profiles:
 __pacemaker_properties:
   cluster-name: "{{ pacemaker_model.cluster }}"
   stonith-enabled: "{{ pacemaker_fencing != 'none' }}"
-  no-quorum-policy: stop
   symmetric-cluster: true
   dc-deadtime: "{{ pacemaker_dc_deadtime }}s"
   # Without a delay, the DC (Pacemaker's coordinator) often schedules before the CIB has its last changes, and then sleeps for a second.

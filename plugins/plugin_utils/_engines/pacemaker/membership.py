@@ -121,6 +121,11 @@ def _foreign_resources(state: NodeState) -> list[str]:
     return [resource["id"] for resource in state["resources"] if resource["id"] not in (*_own_resources(state), FENCE)]
 
 
+def users_resources(state: NodeState) -> list[str]:
+    """Return the resources that the user has added to the cluster by hand."""
+    return [name for name in _foreign_resources(state) if not name.startswith(PREFIX)]
+
+
 def _manages_vips(state: NodeState) -> bool:
     """Return whether the node's CIB has cloudvip's resources, and any unit in `services` is running or enabled."""
     states = state["services"].values()
@@ -129,10 +134,9 @@ def _manages_vips(state: NodeState) -> bool:
 
 def _unsupervised_resources(deciding: Mapping[str, NodeState], engine: str) -> Iterator[str]:
     """Yield a refusal if Pacemaker is to stop but has resources of the user, which nothing would manage any more."""
-    lost = {name: None for state in deciding.values() for name in _foreign_resources(state)}
-    if engine == "none":
-        # In a teardown, the resources of `cloudvip_services` are meant to be removed with the cluster.
-        lost = {name: None for name in lost if not name.startswith(PREFIX)}
+    # In a teardown, the resources of `cloudvip_services` are meant to be removed with the cluster.
+    find = users_resources if engine == "none" else _foreign_resources
+    lost = {name: None for state in deciding.values() for name in find(state)}
     if lost:
         expectation = f"cloudvip_engine = '{engine}': expected 'pacemaker', as " if engine != "none" else ""
         yield (

@@ -17,8 +17,8 @@ AGENT = "ocf:cloudvip:vips"
 FENCE = "cloudvip-fence"
 # A preferred node's score is below the stickiness, so it decides where a group starts, but never moves a running one.
 STICKINESS = "100"
-PREFERENCE = "50"
-# The score of healthy nodes over an unhealthy one: above the preference, and also below the stickiness.
+PREFERENCE = "20"
+# The score of healthy nodes over an unhealthy one: above the preference, and together with it below the stickiness.
 HEALTH = "75"
 # One failure moves a group, so in a cloud outage the group fails on every node in turn. Failures must expire quickly,
 # or no node would retry once the cloud is back. The stickiness keeps a running group from moving back.
@@ -75,6 +75,17 @@ def pacemaker_resources(
         # or keep addresses that now belong to another group.
         "purge_agent": AGENT,
     }
+
+
+def no_quorum_policy(model: Model, has_other_resources: bool) -> str:
+    """Return `freeze` if a holder without quorum can keep its VIPs, or else `stop`.
+
+    A majority elsewhere then takes them through the cloud. The policy applies to all resources, so it would let any
+    other resource run twice. A pair without a quorum device never loses its quorum.
+    """
+    can_lose_quorum = len(model.get("nodes", ())) > 2 or model.get("quorum_device")
+    is_harmless = model.get("exclusive") and not (model.get("services") or has_other_resources)
+    return "freeze" if can_lose_quorum and is_harmless else "stop"
 
 
 def _alerts(model: Model) -> list[dict[str, Any]]:

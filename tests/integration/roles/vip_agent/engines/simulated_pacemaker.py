@@ -109,12 +109,17 @@ def _digest(interval):
 @functools.cache
 def _tool(argv, names, histories):
     """Return the output of a Pacemaker tool for a state of the cluster. Few states differ, so most are cached."""
+    return run_tool(argv, _cib_with(names, histories))
+
+
+def run_tool(argv, cib):
+    """Return the output of a Pacemaker tool that reads this CIB instead of a cluster's."""
     environment = {"PATH": _PATH}
     if _UNPACKED.exists():
         environment["LD_LIBRARY_PATH"] = ":".join(map(str, (_UNPACKED / "lib", *_UNPACKED.glob("lib/*-linux-*"))))
         environment["PCMK_schema_directory"] = str(_UNPACKED / "share/pacemaker")
     with tempfile.NamedTemporaryFile() as file:
-        file.write(_cib_with(names, histories))
+        file.write(cib)
         file.flush()
         environment |= {"CIB_file": file.name, "CIB_shadow_dir": tempfile.gettempdir()}
         done = subprocess.run(argv, env=environment, capture_output=True, check=False)

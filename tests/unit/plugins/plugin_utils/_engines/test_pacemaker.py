@@ -9,6 +9,7 @@ import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.node_ids import corosync_ids
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.resources import (
+    no_quorum_policy,
     pacemaker_resources,
 )
 
@@ -78,7 +79,25 @@ def test_the_location_score_for_node_health_outweighs_the_preferred_node_but_not
     plan = pacemaker_resources(model("main", preferred="vr2"), {"main": "r"})
 
     (preference,), (health,), (resource,) = plan["locations"], plan["last_choices"], plan["resources"]
-    assert int(preference["score"]) < int(health["score"]) < int(resource["meta"]["resource-stickiness"])
+    stickiness = int(resource["meta"]["resource-stickiness"])
+    assert int(preference["score"]) < int(health["score"]) < stickiness - int(preference["score"])
+
+
+@pytest.mark.parametrize(
+    ("change", "has_other_resources", "policy"),
+    [
+        ({}, False, "freeze"),
+        ({"nodes": ["n1", "n2"], "quorum_device": "witness"}, False, "freeze"),
+        ({"nodes": ["n1", "n2"]}, False, "stop"),
+        ({"exclusive": False}, False, "stop"),
+        ({"services": [{"name": "web"}]}, False, "stop"),
+        ({}, True, "stop"),
+    ],
+)
+def test_a_holder_without_quorum_stays_only_if_nothing_could_be_served_twice(
+    change: dict[str, Any], has_other_resources: bool, policy: str
+) -> None:
+    assert no_quorum_policy({"nodes": ["n1", "n2", "n3"], "exclusive": True, **change}, has_other_resources) == policy
 
 
 def test_vip_resources_whose_vip_group_is_no_longer_in_the_inventory_are_purged() -> None:

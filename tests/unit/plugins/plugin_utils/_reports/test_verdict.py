@@ -47,7 +47,7 @@ def without_resource(status: dict[str, Any], group: str = "new") -> dict[str, An
 
 
 HOLDER = node(holds=True)
-NO_SPARE = {"quorum_problem": "if one more node is lost, all VIPs stop", "quorum_survives_loss": False}
+NO_SPARE = {"quorum_problem": "if one more node is lost, the VIPs may stop", "quorum_survives_loss": False}
 WELL = {"a pair": cluster(HOLDER, node()), "one node": cluster(node(holds=True, **NO_SPARE))}
 TOLERATED = {
     "standby": cluster(HOLDER, node(kind="standby")),

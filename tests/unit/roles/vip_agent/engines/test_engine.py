@@ -413,3 +413,14 @@ def test_no_quorum_policy_set_to_ignore_is_reported_if_the_cluster_has_a_shared_
     bench.amend(ocf_services={"main": [{"name": "data", "essential": True, "agent": "a:b:c", "disk": disk}]})
 
     assert [each.subject for each in look(bench).findings] == ["no-quorum-policy"] * (policy == "ignore" and has_disk)
+
+
+@pytest.mark.usefixtures("systemd")
+@pytest.mark.parametrize("agent", ["systemd:nginx", "ocf:cloudvip:unit"])
+def test_a_resource_that_the_user_has_added_is_reported_until_a_run_ends_the_freeze(
+    bench: Bench, monkeypatch: pytest.MonkeyPatch, agent: str
+) -> None:
+    status = ElementTree.fromstring(WELL.replace('policy="stop"', 'policy="freeze"').replace("systemd:nginx", agent))
+    monkeypatch.setattr("cloudvip.engines.pacemaker.crm_mon.query", lambda: status)
+
+    assert ["web could run twice" in each.text for each in look(bench).findings] == [True] * (agent == "systemd:nginx")

@@ -29,7 +29,7 @@ Membership information
          2          1    A,V,NMW n2
          0          1            Qdevice
 """
-SPARE, NONE = "one more node can be lost", "if one more node is lost, all VIPs stop"
+SPARE, NONE = "one more node can be lost", "if one more node is lost, the VIPs may stop"
 SILENT = "the quorum device qd1 does not answer this node; " + NONE
 
 

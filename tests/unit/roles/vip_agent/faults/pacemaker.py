@@ -45,6 +45,13 @@ class Pacemaker:
         self._pinned, self._failures = {}, []
         for command in ("attrd_updater", "crm_node", "corosync-cmapctl", "crm_mon", "cibadmin"):
             cluster.commands[command] = getattr(self, "_" + command.replace("-", "_"))
+        case = cluster.case
+        model |= {"nodes": case.nodes, "exclusive": case.cloud == "oci", "services": case.served}
+        self._policy = resources.no_quorum_policy(model, False)
+        cluster.commands |= {"crm_attribute": lambda *_: self._policy.encode(), "corosync-quorumtool": self._votes}
+        cluster.patch(
+            "base.process.run_unchecked", lambda *_: (2, "Quorate: No" * (cluster.current() in self._resources))
+        )
 
     def boot(self, node):
         def join():
@@ -87,7 +94,9 @@ class Pacemaker:
         if any(each.role != "Started" for each in active):
             return
         allowed = [each for each in copies if each.banned_until <= self._simulation.now and not each.has_failed]
-        target = max(allowed, key=self._score, default=None) if self.has_quorum(copies) else None
+        if not self.has_quorum(copies):
+            allowed = [each for each in allowed if each in active and self._policy == "freeze"]
+        target = max(allowed, key=lambda each: self._score(each, active == [each]), default=None)
         for each in active if active != [target] else ():
             each.role, each.run = "Stopping", None
             each.node.spawn(lambda each=each: self._stop(each))
@@ -95,11 +104,11 @@ class Pacemaker:
             target.role = "Starting"
             target.node.spawn(lambda: self._start(target))
 
-    def _score(self, resource):
+    def _score(self, resource, is_sticky):
         node, group = resource.node, resource.group
         pinned, until = self._pinned.get(group, (None, 0))
         is_healthy = f"cloudvip-unhealthy-{group}" not in self._attributes[node]
-        score = int(resources.STICKINESS) * (resource.role == "Started") + int(resources.HEALTH) * is_healthy
+        score = int(resources.STICKINESS) * is_sticky + int(resources.HEALTH) * is_healthy
         return pinned == node.name and self._simulation.now < until, score
 
     def _start(self, resource):
@@ -167,6 +176,11 @@ class Pacemaker:
         if "--private" not in argv:
             self._reschedule()
         return b""
+
+    def _votes(self, _argv, _data):
+        if not self.has_quorum(self._view()):
+            raise ProcessError("corosync-quorumtool failed with status 2")
+        return b"Quorate: Yes"
 
     def _crm_node(self, _argv, _data):
         members = self._view()

@@ -130,7 +130,7 @@ class _RepairingAudit:
         self._before = mover.state.read(AUDITED + claim.group) or {}
         # By address: how often the VIP was taken back, and when most recently.
         self._counts: Dict[str, Any] = self._before.get("reclaims", {})
-        self._given_up = ""
+        self._given_up, self._is_frozen = "", False
 
     def run(self) -> Result:
         """Audit the group, repair what can be repaired, and store the findings. Raises NetdevError and OSError."""
@@ -140,8 +140,8 @@ class _RepairingAudit:
         # A stale read looks the same as a takeover by another node. Claiming again is harmless after a stale read, but
         # in a split brain the two halves would take the group in turns. Waiting is safe in both cases.
         is_waiting = assigned.is_unconfirmed_takeover(claim) and (self._may_be_split or bool(self._unreachable()))
-        no_reclaim = self._not_to_reclaim(assigned)
-        decision = _decide(claim, assigned, assigned.places if is_waiting else no_reclaim)
+        no_reclaim, self._is_frozen = self._not_to_reclaim(assigned), mover.is_frozen()
+        decision = _decide(claim, assigned, assigned.places if is_waiting or self._is_frozen else no_reclaim)
         taken = self._taken(assigned)
         contested = ", ".join(sorted(no_reclaim & taken.keys()))
         if contested:
@@ -182,7 +182,7 @@ class _RepairingAudit:
         """Take the `lost` VIPs back, and try the pending and new ones. Return the group, and all results."""
         mover, claim, config, work = self._mover, self._claim, locations.config, self._work
         group, results, vips = Group(claim.group, claim.revision, claim.vips), self._read_results(locations), [*lost]
-        if config is None:
+        if config is None or self._is_frozen:
             return group, results
         # Claim more only if no peer has the served VIPs, or two holders would take the group in turns.
         presences = {place.presence for place in locations.of(claim.assigned()).existing().values()}
@@ -275,7 +275,9 @@ class _RepairingAudit:
     def _give_up_group(self, locations: ClaimLocations, reason: str) -> Result:
         mover, name = self._mover, self._name
         self._work.fields["vips"] = remove_addresses(mover, name)
-        split = self._unreachable() if any(map(locations.is_with_peer, locations.existing().values())) else {}
+        # A frozen node needs no hold-down, which would only stand in the way of a forced quorum.
+        may_fight = not self._is_frozen and any(map(locations.is_with_peer, locations.existing().values()))
+        split = self._unreachable() if may_fight else {}
         mover.record(name).change(yielded_at=self._before.get(_DOUBTED, self._now), split=split)
         events.record_event(mover.state, mover.clock, events.GAVE_UP, name, len(self._claim.vips), reason)
         result = Result(Outcome.NOT_RUNNING, reason)

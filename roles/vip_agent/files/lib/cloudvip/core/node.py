@@ -57,6 +57,8 @@ class LocalNode:
         self.reason = ""
         # Returns HealthExchange.candidates(). The default suits an engine that cannot be asked to choose another node.
         self.ask_peers: Callable[[str, Callable[[Fitness], bool], bool], Optional[Dict[str, Fitness]]] = lambda *_: {}
+        # Returns whether the engine lets this node keep its groups although it must not claim anything.
+        self.is_frozen: Callable[[], bool] = bool
 
     def config(self) -> Config:
         """Read the configuration file. It is only parsed again if its content has changed. Raises ConfigError."""

@@ -28,7 +28,7 @@ PERMANENT_KINDS = (STANDBY, MAINTENANCE, SETUP, NO_RESOURCE)
 CHOSEN, NOT_CHOSEN, SILENT = "this node", "not this node", "silent"
 _SECONDS = 5.0
 _WAIT_ONLINE = "NetworkManager-wait-online.service"
-NO_SPARE = "if one more node is lost, all VIPs stop"
+NO_SPARE = "if one more node is lost, the VIPs may stop"
 
 
 class Obstacle(NamedTuple):

@@ -5,7 +5,7 @@ from typing import Dict, Iterable, Iterator, List, Optional, Set
 from xml.etree import ElementTree
 
 from cloudvip.base import process
-from cloudvip.base.findings import Finding, warning
+from cloudvip.base.findings import PLAYBOOK, Finding, warning
 from cloudvip.base.process import ProcessError
 from cloudvip.core.maintenance import LEAVE_COMMAND
 from cloudvip.engines.engine import MAINTENANCE, NO_MEMBER, NO_QUORUM, SETUP, STANDBY, AgentResource, Obstacle
@@ -189,6 +189,16 @@ def _has_failed(entry: ElementTree.Element) -> bool:
 def _attributes(status: ElementTree.Element, path: str) -> Dict[str, str]:
     element = status.find(path)
     return {} if element is None else dict(element.attrib)
+
+
+def frozen_findings(status: ElementTree.Element) -> Iterator[Finding]:
+    """Yield a warning if the user has added resources that a node without quorum would go on running, unfenced."""
+    options = _attributes(status, "summary/cluster_options")
+    if options.get("no-quorum-policy") == "freeze" and options.get("stonith-enabled") == "false":
+        ours = ("ocf:cloudvip:", "stonith:")
+        names = sorted({r.get("id", "") for r in status.iter("resource") if not _agent_of(r).startswith(ours)})
+        if names:
+            yield warning("no-quorum-policy", f"is freeze, so {', '.join(names)} could run twice in a split", PLAYBOOK)
 
 
 def fencing_findings(status: ElementTree.Element) -> Iterator[Finding]:

@@ -101,6 +101,7 @@ class PacemakerEngine(Engine):
         has_disk = any(each.disk for group in config.groups for each in all_services(config.file, group))
         if has_disk and status.find("summary/cluster_options[@no-quorum-policy='ignore']") is not None:
             findings.append(defect("no-quorum-policy", "is ignore, so two nodes could mount a disk", PLAYBOOK))
+        findings += crm_mon.frozen_findings(status)
         if _is_changing_key():
             findings.append(defect("corosync's key", "its change is not finished on all nodes", PLAYBOOK))
         lacking = scheduler.missing_ids(objects)

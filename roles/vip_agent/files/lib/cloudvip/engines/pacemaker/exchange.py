@@ -15,6 +15,7 @@ from cloudvip.base.generation import generation_of
 from cloudvip.core.mover import Mover
 from cloudvip.core.services import starting_groups
 from cloudvip.engines.exchange import HealthExchange, HealthMessage, decode
+from cloudvip.engines.pacemaker.frozen import is_frozen
 from cloudvip.engines.pacemaker.quorum import restore_device
 from cloudvip.engines.peers import peers
 
@@ -41,6 +42,8 @@ _INTERVAL, _CALM_INTERVAL = 4.0, 10.0
 _SETTLING = 30.0
 # Seconds that a peer needs to publish the loss of a link, which it may have had at the same moment as this node.
 _PUBLISHING = 0.1
+# Seconds after the return of its quorum in which a frozen holder stays the last choice: the nodes first elect a DC.
+_REJOINING = 30.0
 # Seconds between two warnings of a cleanup that keeps failing.
 _WARNING_INTERVAL = 60.0
 _HEALTH_VALUE = re.compile(r'host="([^"]+)" value="(\d+)-((?:[0-9a-f]{2})+)"')
@@ -73,7 +76,7 @@ class AttributeHealthExchange(HealthExchange):
     def __init__(self, mover: Mover, config: Config) -> None:
         super().__init__(mover, config)
         self._published: Optional[Tuple[HealthMessage, Set[str]]] = None
-        self._due = self._queried_at = self._active_at = self._warned_at = -math.inf
+        self._due = self._queried_at = self._active_at = self._warned_at = self._frozen_at = -math.inf
         self._received: Dict[str, HealthMessage] = {}
         self._tokens: Set[str] = set()
         self._expires = True
@@ -84,6 +87,11 @@ class AttributeHealthExchange(HealthExchange):
         restore_device(self._mover.state)
         self._clear_failures()
         clock = self._mover.clock
+        # When a split ends, Pacemaker stops a group that runs on both sides, and has to start it on the majority's.
+        if health.held and is_frozen(self._mover):
+            self._frozen_at = clock.monotonic()
+        if clock.monotonic() < self._frozen_at + _REJOINING:
+            last_choice = self._config.groups
         if self._published != (health, set(last_choice)):
             self._due = self._active_at = clock.monotonic()
         expires = self._has_to_expire(health)

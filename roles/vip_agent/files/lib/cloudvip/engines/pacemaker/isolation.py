@@ -3,9 +3,9 @@
 
 from typing import Iterator
 
-from cloudvip.base import process
 from cloudvip.base.config import Config
 from cloudvip.base.link_loss import LinkLoss
+from cloudvip.engines.pacemaker.properties import cluster_property
 
 _QNETD_PORT = 5403
 
@@ -13,8 +13,8 @@ _QNETD_PORT = 5403
 def isolation_risks(config: Config, loss: LinkLoss) -> Iterator[str]:
     """Yield the reasons why the loss of the heartbeat would not end in a clean failover. Raises ProcessError."""
     site = config.site
-    is_fenced = _property("stonith-enabled") in ("true", "on", "yes", "y", "1")
-    if is_fenced and "off" in map(_property, ("stonith-action", "fencing-action")):
+    is_fenced = cluster_property("stonith-enabled") in ("true", "on", "yes", "y", "1")
+    if is_fenced and "off" in map(cluster_property, ("stonith-action", "fencing-action")):
         yield "the node would be fenced, and stay off: stonith-action is off"
     # In a larger cluster, a node that is cut off has no quorum, so it neither fences nor starts anything.
     if len(site.get("addresses") or ()) != 2:
@@ -29,9 +29,3 @@ def isolation_risks(config: Config, loss: LinkLoss) -> Iterator[str]:
     if loss.intact_groups:
         groups = ", ".join(sorted(loss.intact_groups))
         yield f"in a pair without a quorum device, both nodes would claim the groups on other links: {groups}"
-
-
-def _property(name: str) -> str:
-    """Return a cluster property in lower case, or "unset"."""
-    query = ["crm_attribute", "--type", "crm_config", "--name", name, "--query", "--quiet", "--default", "unset"]
-    return process.run(query).decode("ascii", "replace").strip().lower()

@@ -92,7 +92,7 @@ def _run(
     if action in ("start", "stop"):
         # A slow `ip` would fail these actions, so it gets all of their time. For a monitor, it only means unknown.
         mover.netdev.timeout = _seconds(environment, 20)
-    mover.ask_peers = partial(_ask_peers, mover)
+    mover.ask_peers, mover.is_frozen = partial(_ask_peers, mover), partial(_is_frozen, mover)
     result = handlers[action](mover, group, environment)
     if result.outcome is not Outcome.SUCCESS and result.reason:
         _explain(errors, result.reason)
@@ -127,6 +127,9 @@ def _alternated(state: State, name: str, action: str, interval: str, code: int) 
 
 def _start(mover: Mover, group: str, environment: Mapping[str, str]) -> Result:
     seconds = _seconds(environment, 60)
+    # Even without quorum, Pacemaker restarts a running resource, or moves it within its part of the cluster.
+    if mover.is_frozen():
+        return Result(Outcome.FAILED, "the cluster has no quorum, so other nodes may serve the group")
     # No peer takes over within the token timeout, of which up to a fifth may have passed when a freeze begins.
     with contextlib.suppress(OSError), open(_COROSYNC, "rb") as stream:
         for token in re.findall(rb"(?m)^\s*token: (\d+)", stream.read()):
@@ -155,6 +158,12 @@ def _start(mover: Mover, group: str, environment: Mapping[str, str]) -> Result:
         prepare_start(mover, group, environment.get("OCF_RESOURCE_INSTANCE", ""))
         patience = seconds
     return mover.claim(group, seconds, _unreachable_nodes, engine_knows=engine_knows, patience=patience)
+
+
+def _is_frozen(mover: Mover) -> bool:
+    from cloudvip.engines.pacemaker.frozen import is_frozen
+
+    return is_frozen(mover)
 
 
 def _ask_peers(mover: Mover, *question: Any) -> Optional[Dict[str, Fitness]]:

@@ -1,0 +1,91 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""With Pacemaker, a holder without quorum keeps its VIPs, and takes nothing from a majority."""
+
+import time
+
+import pytest
+
+from tests.lab.lifecycle.story import lacks_quorum
+from tests.lab.routers.story import UNFENCED
+from tests.lab.support.engines import claims_of
+from tests.lab.support.lab import wait_until
+from tests.lab.support.recipe import on
+from tests.lab.support.traffic import Traffic
+
+pytestmark = on(UNFENCED)
+# Seconds: longer than released VIPs linger, and than a node takes to notice that it has no quorum.
+BEYOND_LINGERING, NOTICED = 40, 6
+
+
+def cut_off(cluster, node):
+    cluster.hit("partition", node)
+    wait_until(f"{node} to lose its quorum", lambda: cluster.succeeds(node, "crm_mon -1 | grep 'WITHOUT quorum'"), 60)
+
+
+def test_the_holder_loses_no_packet_while_both_standbys_are_down_and_when_they_return(cluster, traffic):
+    holder = cluster.holder
+    for node in cluster.standbys:
+        cluster.hit("kill", node)
+    wait_until("the loss of quorum", lambda: lacks_quorum(cluster, holder), 60)
+
+    assert cluster.stays(BEYOND_LINGERING)
+    assert traffic.lost() == {}
+    verdict = cluster.verdict()
+    assert ("cannot fail over" in verdict, "no quorum" in verdict, "known to serve" in verdict) == (True, True, False)
+
+    cluster.heal()
+    cluster.wait_until_well(120)
+    assert (traffic.lost(), cluster.moves()) == ({}, [])
+
+
+@pytest.mark.parametrize("has_api", [True, False], ids=["with the API", "without the API"])
+@pytest.mark.parametrize("node", ["vr1", "vr2", "vr3"])
+def test_the_majority_keeps_the_vips_of_a_holder_that_is_cut_off_also_when_it_returns(cluster, node, has_api):
+    if cluster.holder != node:
+        cluster.sh(cluster.holder, f"cloudvip move --to {node} --temporary")
+        cluster.wait_until_well()
+    if not has_api:
+        cluster.fault("hang", service="api", node=node)
+    cut_off(cluster, node)
+    new = cluster.wait_for_move(node)
+
+    with Traffic(cluster) as traffic:
+        traffic.wait_for(new)
+        cluster.since = traffic.since = time.monotonic_ns()
+        assert cluster.stays(NOTICED)
+        cluster.heal()
+        cluster.wait_until_well()
+
+        assert (cluster.holder, cluster.carriers(*cluster.vip_ids)) == (new, [new])
+        assert (traffic.lost(), cluster.moves(), claims_of(cluster, node, cluster.since)) == ({}, [], [])
+
+
+@pytest.mark.parametrize("has_api", [True, False], ids=["with the API", "without the API"])
+def test_cutting_off_a_standby_costs_no_packet(cluster, traffic, has_api):
+    for node in cluster.standbys:
+        if not has_api:
+            cluster.fault("hang", service="api")
+        cut_off(cluster, node)
+        cluster.heal()
+        cluster.wait_until_well()
+
+    assert (traffic.lost(), cluster.moves()) == ({}, [])
+
+
+@pytest.mark.causes_failures
+def test_a_holder_that_is_cut_off_serves_until_the_majority_has_the_api_and_then_lets_go(cluster, traffic):
+    old = cluster.holder
+    cluster.fault("status", service="api", status=503)
+    cut_off(cluster, old)
+    assert cluster.stays(BEYOND_LINGERING)
+    assert traffic.lost() == {}
+
+    cluster.control.clear_faults()
+
+    new = cluster.wait_for_move(old, 90)
+    traffic.wait_for(new)
+    cluster.since = traffic.since = time.monotonic_ns()
+    wait_until(f"{old} to let go", lambda: cluster.carriers(*cluster.vip_ids) == [new], 90)
+    cluster.heal()
+    cluster.wait_until_well()
+    assert (traffic.lost(), cluster.moves()) == ({}, [])
