@@ -10,3 +10,9 @@ breaking_changes:
   - >-
     In AWS, a run refuses a node with a secondary address of yours that only cloud-init or nm-cloud-setup configures, because the node would
     lose it at the next boot. This was a warning. Put the address into a network file of your own, or unassign it.
+  - >-
+    ``cloudvip_fencing: oci`` let the nodes stop every instance in their compartment. A run now refuses that, also for a running cluster, unless
+    ``cloudvip_fencing_tag`` limits it. To keep it, write ``cloudvip_fencing_scope: compartment``, or ``tenancy`` in the root compartment.
+  - >-
+    In OpenStack, a run refuses a fencing credential whose access rules permit actions on every server, as the manual's did. Create one
+    whose rules name the nodes, with the command in the refusal, or write ``cloudvip_fencing_scope: project``.

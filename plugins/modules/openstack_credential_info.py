@@ -24,6 +24,10 @@ options:
     description: Whether to refuse a credential without access rules. Some clouds do not support access rules.
     type: bool
     default: true
+  only_named_servers:
+    description: Whether to refuse access rules that permit actions on every server. Needs O(require_access_rules).
+    type: bool
+    default: false
 """
 
 EXAMPLES = r"""
@@ -79,15 +83,18 @@ from ..module_utils._unexpected import run_module
 def main() -> None:
     module = AnsibleModule(
         argument_spec=session.argument_spec(
-            servers={"type": "dict", "required": True}, require_access_rules={"type": "bool", "default": True}
+            servers={"type": "dict", "required": True},
+            require_access_rules={"type": "bool", "default": True},
+            only_named_servers={"type": "bool", "default": False},
         ),
         supports_check_mode=True,
     )
     with fail_on_error(module):
         try:
-            credential = FencingCredential(session.connection(module), RetryPolicy(module.params["timeout"]))
-            found = credential.read(module.params["require_access_rules"])
-            credential.check(found["endpoint"], module.params["servers"])
+            retry = RetryPolicy(module.params["timeout"])
+            credential = FencingCredential(session.connection(module), retry, module.params["servers"])
+            found = credential.read(module.params["require_access_rules"], module.params["only_named_servers"])
+            credential.check(found["endpoint"])
             ca_file = found.pop("ca_file")
             found["ca"] = Path(ca_file).read_text(encoding="utf-8") if ca_file else ""
         except PlanError as error:

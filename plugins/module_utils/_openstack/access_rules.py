@@ -4,17 +4,34 @@
 """The access rules of the application credential with which the nodes fence each other."""
 
 import json
+import re
+from collections.abc import Iterable, Mapping
 
-# These access rules match only a call's method and path, so they apply to every server of the project. The network
-# rules are needed because Nova, to show a server, queries Neutron for its ports and security groups with the caller's
-# token.
-RULES = (
-    {"service": "compute", "method": "GET", "path": "/**/servers/*"},
-    {"service": "compute", "method": "POST", "path": "/**/servers/*/action"},
-    {"service": "network", "method": "GET", "path": "/**/ports"},
-    {"service": "network", "method": "GET", "path": "/**/security-groups"},
-)
-CREATE = (
-    "To create it, run: openstack application credential create cloudvip-fencing --role member "
-    f"--access-rules '{json.dumps(RULES)}'. Then write its ID and its secret into clouds.yaml, as docs/fencing.md shows"
-)
+
+def rules(servers: Iterable[str]) -> list[dict[str, str]]:
+    """Return the rules that permit fencing the servers with these IDs. A rule matches a call's method and path."""
+    return [
+        *(
+            {"service": "compute", "method": method, "path": f"/**/servers/{server}{suffix}"}
+            for server in servers
+            for method, suffix in (("GET", ""), ("POST", "/action"))
+        ),
+        # To show a server, Nova queries Neutron for its ports and security groups with the caller's token.
+        {"service": "network", "method": "GET", "path": "/**/ports"},
+        {"service": "network", "method": "GET", "path": "/**/security-groups"},
+    ]
+
+
+def how_to_create(servers: Iterable[str]) -> str:
+    """Return the instructions for a credential that may fence the servers with these IDs."""
+    return (
+        "To create it, run: openstack application credential create cloudvip-fencing --role member --access-rules "
+        f"'{json.dumps(rules(servers))}', with another name if that one is taken. Then write its ID and its secret "
+        "into clouds.yaml, as docs/fencing.md shows"
+    )
+
+
+def reaches_any_server(rule: Mapping[str, str]) -> bool:
+    """Return whether a rule permits a change in Nova without naming the server."""
+    is_change = rule.get("service") == "compute" and rule.get("method") not in ("GET", "HEAD")
+    return is_change and not re.search(r"/servers/[\w-]+(/|$)", rule.get("path", ""))

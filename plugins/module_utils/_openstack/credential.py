@@ -13,7 +13,7 @@ from urllib.parse import urlsplit
 
 from .._cloud_errors import ApiError, PlanError
 from .._retry import RetryPolicy
-from .access_rules import CREATE
+from .access_rules import how_to_create, reaches_any_server
 from .errors import classify
 
 T = TypeVar("T")
@@ -29,11 +29,14 @@ class FencingCredential:
     """The credential of an OpenStack connection. The methods raise ModuleError.
 
     :param connection: an openstacksdk Connection
+    :param servers: the server ID of each node, by the node's name
     """
 
-    def __init__(self, connection: Any, retry: RetryPolicy) -> None:
+    def __init__(self, connection: Any, retry: RetryPolicy, servers: Mapping[str, str]) -> None:
         self._connection = connection
         self._retry = retry
+        self._servers = servers
+        self._create = how_to_create(servers.values())
 
     def _call(self, operation: str, function: Callable[[], T]) -> T:
         def once() -> T:
@@ -47,22 +50,30 @@ class FencingCredential:
 
         return self._retry.call(once, lambda error: error.kind == "retryable")
 
-    def read(self, require_access_rules: bool) -> dict[str, Any]:
+    def read(self, require_access_rules: bool, only_named_servers: bool) -> dict[str, Any]:
         """Return the URLs, ID, secret and CA file that a node needs for fencing.
 
         Raises PlanError for a password login, for disabled TLS verification and, if `require_access_rules`, for a
-        credential without access rules.
+        credential without access rules or, with `only_named_servers`, with rules for all servers.
         """
         region, session = self._connection.config, self._connection.session
         access = self._call("Authentication", lambda: session.auth.get_access(session))
         auth = region.config["auth"]
         if not access.application_credential_id:
-            raise PlanError(
-                [f"it is not an application credential, and the nodes would get a password: {_EXPECTED}. {CREATE}"]
-            )
+            text = "it is not an application credential, and the nodes would get a password"
+            raise PlanError([f"{text}: {_EXPECTED}. {self._create}"])
         if require_access_rules and not access.application_credential_access_rules:
             text = "the credential has no access rules, so the nodes may do all that its user may"
-            raise PlanError([f"{text}: {_EXPECTED}. {CREATE}. {_WITHOUT_RULES}"])
+            raise PlanError([f"{text}: {_EXPECTED}. {self._create}. {_WITHOUT_RULES}"])
+        found = access.application_credential_access_rules if require_access_rules and only_named_servers else ()
+        if wide := next(filter(reaches_any_server, found), None):
+            raise PlanError(
+                [
+                    f"its rule {wide['method']} {wide['path']} lets root on a node act on every server of the project: "
+                    f"expected rules that name the nodes. {self._create}. Or, if the project is the cluster's alone or "
+                    "you accept this, write cloudvip_fencing_scope: project"
+                ]
+            )
         verify, _certificate = region.get_requests_verify_args()
         if not verify:
             raise PlanError(
@@ -94,8 +105,8 @@ class FencingCredential:
             # Discovery failed, but a proxy may serve the API directly at this URL. `check` tests that.
             return endpoint
 
-    def check(self, endpoint: str, servers: Mapping[str, str]) -> None:
-        """Raise PlanError unless the credential can read every server. `servers` maps node names to server IDs."""
+    def check(self, endpoint: str) -> None:
+        """Raise PlanError unless the credential can read every server."""
         # This import cannot fail: the connection already comes from the SDK.
         from openstack.exceptions import raise_from_response
 
@@ -105,7 +116,7 @@ class FencingCredential:
             raise_from_response(answer)
 
         problems, is_refused = [], False
-        for name, server_id in servers.items():
+        for name, server_id in self._servers.items():
             try:
                 self._call("Show server", partial(show, server_id))
             except ApiError as error:
@@ -113,7 +124,7 @@ class FencingCredential:
                 problems.append(f"{name}: {cause if error.status == 404 else error}")
                 is_refused |= error.status == 401
         if is_refused:
-            problems.append(f"Nova calls Neutron with the same credential, which needs access rules for both. {CREATE}")
+            problems.append(f"The credential needs access rules for each node, and for Neutron. {self._create}")
             problems.append(_WITHOUT_RULES)
         if problems:
             raise PlanError(problems)

@@ -158,9 +158,17 @@ class Settings:
     fencing_tag: object = setting(
         "",
         "A defined tag that the instances of all nodes have, as C(NAMESPACE.KEY=VALUE). The nodes may then stop "
-        "only instances with this tag. Without it, they may stop every instance in their compartment. Oracle's "
-        "documentation says that a tag cannot limit this permission. A compartment for the cluster alone is the "
-        "sure way.",
+        "only instances with this tag. Oracle's documentation says that a tag cannot limit this permission. A "
+        "compartment for the cluster alone, with C(cloudvip_fencing_scope=compartment), is the sure way.",
+        has_parser=True,
+    )
+    fencing_scope: str = setting(
+        "nodes",
+        "The machines that fencing may permit a node to stop. A run refuses a permission that goes further. In Oracle "
+        "Cloud, fencing without a tag needs V(compartment), or V(tenancy) in the root compartment. In OpenStack, a "
+        "credential for all servers needs V(project).",
+        choices=("nodes", "compartment", "tenancy", "project"),
+        needs_site=False,
         has_parser=True,
     )
     quorum_device: object = setting(

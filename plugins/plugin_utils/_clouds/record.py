@@ -50,6 +50,8 @@ class CloudRecord:
     :param time_server: the address of its NTP server, which needs no way to the internet
     :param fences: whether nodes can fence each other
     :param fencing_credential: whether they need the fact `NAME_fencing_credential` of the cloud's role for that
+    :param excess_fencing: returns refusals if the role would permit the nodes to stop other machines than the
+        inventory allows, given the settings with the nodes' facts, and the inputs
     :param standby_is_blind: whether a standby cannot check its own cloud setup, so that the controller must
     :param checks_removal: whether the role has the entry points `members` and `removable`, which may refuse the removal
         of a node and a teardown
@@ -87,6 +89,7 @@ class CloudRecord:
     time_server: str = ""
     fences: bool = False
     fencing_credential: bool = False
+    excess_fencing: Callable[[Settings, VariableLookup], list[str]] = lambda _settings, _inputs: []
     standby_is_blind: bool = False
     checks_removal: bool = False
     tries_assumptions: bool = False

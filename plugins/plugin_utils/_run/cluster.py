@@ -14,7 +14,7 @@ from .._base.problems import RefusalError, length_problems
 from .._base.sealing import sealed_model
 from .._base.settings import TABLE, Settings
 from .._base.types import Model
-from .._clouds import cloud_named
+from .._clouds import cloud_named, cloud_of
 from .._engines import ENGINES, engine_name, engine_named
 from .._inventory import clusters, conflicts, files, inputs, review
 from .._inventory.repeated_keys import repeated_keys
@@ -115,6 +115,7 @@ class ClusterInputs:
         model = reviewed["model"]
         omitted = omissions(model, self._task.variable("node_vips"), settings, partial(self._is_written, settings))
         omitted += unnamed_forwarding(model, settings)
+        omitted += cloud_of(model).excess_fencing(settings, self._task.variable)
         return {"model": sealed_model(model), "site_changes": site_changes(model, facts), "omissions": omitted}, []
 
     def _is_written(self, settings: Settings, name: str, node: str) -> bool:

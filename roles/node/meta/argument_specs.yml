@@ -139,10 +139,17 @@ argument_specs:
         node_fencing_tag:
           description: >-
             A defined tag that the instances of all nodes have, as C(NAMESPACE.KEY=VALUE). The nodes may then stop only instances with this
-            tag. Without it, they may stop every instance in their compartment. Oracle's documentation says that a tag cannot limit this
-            permission. A compartment for the cluster alone is the sure way.
+            tag. Oracle's documentation says that a tag cannot limit this permission. A compartment for the cluster alone, with
+            C(cloudvip_fencing_scope=compartment), is the sure way.
           type: str
           default: ""
+        node_fencing_scope:
+          description: >-
+            The machines that fencing may permit a node to stop. A run refuses a permission that goes further. In Oracle Cloud, fencing
+            without a tag needs V(compartment), or V(tenancy) in the root compartment. In OpenStack, a credential for all servers needs
+            V(project). One of V(nodes), V(compartment), V(tenancy), V(project).
+          type: str
+          default: "nodes"
         node_quorum_device:
           description: >-
             A host of the inventory, outside of the cluster, that runs corosync-qnetd and decides which half keeps quorum in an even split.

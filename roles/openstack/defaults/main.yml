@@ -18,6 +18,9 @@ openstack_region: "{{ cloudvip_openstack_region | default(none) }}"
 # The entry of clouds.yaml with the credential that the nodes get for fencing. Unused without fencing.
 openstack_fencing_cloud: "{{ cloudvip_fencing_cloud | default('') }}"
 
+# With `project`, the fencing credential may act on every server of the project.
+openstack_fencing_scope: "{{ cloudvip_fencing_scope | default('nodes') }}"
+
 # Whether the fencing credential must be restricted by access rules. Some clouds reject every credential that has access rules.
 openstack_access_rules: "{{ cloudvip_openstack_access_rules | default(true) }}"
 

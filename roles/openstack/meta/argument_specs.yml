@@ -58,6 +58,10 @@ argument_specs:
         type: str
         default: ""
         version_added: "0.2.0"
+      openstack_fencing_scope:
+        description: V(project) accepts a fencing credential whose access rules permit actions on every server of the project.
+        type: str
+        default: nodes
       openstack_access_rules:
         description:
           - Whether the fencing credential must have access rules.

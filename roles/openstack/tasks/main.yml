@@ -8,6 +8,7 @@
     timeout: "{{ openstack_timeout }}"
     servers: "{{ openstack_model.instances }}"
     require_access_rules: "{{ openstack_access_rules | bool }}"
+    only_named_servers: "{{ openstack_fencing_scope | trim | lower != 'project' }}"
   no_log: "{{ openstack_secure_logging | bool }}"
   register: __openstack_credential
   # With `no_log`, a failure here would show no reason, so the next task reports it.

@@ -32,7 +32,7 @@ def two_groups(commit, engine, cloud="oci", **settings):
 
 
 def with_service(commit, engine):
-    fencing = {"cloudvip_fencing": "oci"} if engine == "pacemaker" else {}
+    fencing = {"cloudvip_fencing": "oci", "cloudvip_fencing_scope": "compartment"} if engine == "pacemaker" else {}
     services = [{"name": "site", "unit": "web", "group": "main"}]
     return two_groups(commit, engine, **WEB_HOOK, **fencing, cloudvip_services=services)
 

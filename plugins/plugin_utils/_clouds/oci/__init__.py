@@ -46,6 +46,7 @@ CLOUD = CloudRecord(
     units=("cloudvip-token.timer",),
     time_server="169.254.169.254",
     fences=True,
+    excess_fencing=fencing.excess,
     checks_removal=True,
     tries_assumptions=True,
     kinds=(

@@ -9,7 +9,8 @@ import re
 
 from ..._base.problems import Problems
 from ..._base.settings import Settings
-from ..record import Tags
+from ..._base.values import switch
+from ..record import Tags, VariableLookup
 
 # A defined tag as NAMESPACE.KEY=VALUE. The value excludes quotes, which would end it in the policy statement.
 TAG = re.compile(r"([A-Za-z0-9_-]+)\.([A-Za-z0-9_-]+)=([^'\"{},]+)")
@@ -35,3 +36,25 @@ def check(settings: Settings, tags: Tags, problems: Problems) -> None:
             f"to decide which one fences the other, and the cloud permits 10. {name} has "
             f"{len(own)}: remove some, in the inventory and in the cloud"
         )
+
+
+def excess(settings: Settings, inputs: VariableLookup) -> list[str]:
+    """Return a refusal if the policy would let the nodes stop instances that the inventory has not given them.
+
+    A statement cannot name instances. It also covers future instances and the compartments below, so a list of today's
+    instances would prove nothing.
+    """
+    has_iam = next((value for value in map(inputs, ("oci_iam", "cloudvip_oci_iam")) if value is not None), True)
+    if settings.fencing != "oci" or settings.fencing_tag or switch(has_iam) is False:
+        return []
+    facts = filter(None, (settings.facts or {}).values())
+    compartments = [inputs("oci_compartment_id"), *(fact.get("compartment_id") for fact in facts)]
+    scope = "tenancy" if any(str(each).startswith("ocid1.tenancy.") for each in compartments) else "compartment"
+    if settings.fencing_scope in (scope, "tenancy"):
+        return []
+    where = "the whole tenancy, as it is in the root compartment" if scope == "tenancy" else "its compartment"
+    return [
+        f"cloudvip_fencing = 'oci': every user of a node could stop every instance in {where}: expected a limit, or "
+        "your consent. Give the nodes a defined tag, and write cloudvip_fencing_tag: NAMESPACE.KEY=VALUE. Or, if the "
+        f"{scope} is the cluster's alone or you accept this, write cloudvip_fencing_scope: {scope}"
+    ]

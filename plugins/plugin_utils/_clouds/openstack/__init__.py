@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from typing import Any
 
-from ....module_utils._openstack.access_rules import CREATE
 from ..._base.problems import Problems
 from ..._base.settings import Settings
 from ..._base.types import Model
@@ -22,7 +21,7 @@ def _check_fencing(settings: Settings, _tags: Tags, problems: Problems) -> None:
         return
     if not cloud:
         expected = "the cloud of clouds.yaml with the credential that the nodes get for fencing"
-        problems.add("cloudvip_fencing_cloud", None, f"{expected}. {CREATE}")
+        problems.add("cloudvip_fencing_cloud", None, f"{expected}. See docs/fencing.md#the-credential-in-openstack")
     for node, fact in (settings.facts or {}).items():
         if fact and not fact.get("instance_id"):
             problems.add_message(

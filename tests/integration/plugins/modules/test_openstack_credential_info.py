@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.access_rules import RULES
+from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.access_rules import rules
 from ansible_collections.cloudvip.ha.plugins.modules.openstack_credential_info import main
 
 from lab.openstack import clouds
@@ -96,13 +96,21 @@ def test_a_credential_without_access_rules_is_accepted_only_with_require_access_
     assert "not an application credential" in read("admin", require_access_rules=False)["problems"][0]
 
 
-def test_the_manuals_access_rules_permit_the_neutron_reads_that_nova_makes_for_a_server(hypervisor: Hypervisor) -> None:
-    written = (ROOT / "docs/fencing.md").read_text().partition("--access-rules '")[2].partition("'")[0]
-    assert json.loads(written) == list(RULES)
+def test_rules_for_all_servers_are_refused_and_the_rules_of_the_refusal_permit_only_the_nodes(
+    read: Read, hypervisor: Hypervisor, tmp_path: Path
+) -> None:
+    node, other = list(SERVERS.items())[:2]
+    (refusal,) = read("power", servers=dict([node]), only_named_servers=True)["problems"]
+    printed, manual = (
+        json.loads(text.partition("--access-rules '")[2].partition("'")[0])
+        for text in (refusal, (ROOT / "docs/fencing.md").read_text())
+    )
+    assert "cloudvip_fencing_scope: project" in refusal
+    assert manual == rules(["ID1", "ID2"])
     known = yaml.safe_load(hypervisor.plane.clouds.read_text())["clouds"]["member"]
     auth_url = known["auth"]["auth_url"]
     user = clouds.connect(clouds.password(auth_url.removesuffix("/v3"), "member", "member", clouds.PROJECT))
-    made = user.identity.create_application_credential(user.current_user_id, name="manual", access_rules=list(RULES))
+    made = user.identity.create_application_credential(user.current_user_id, name="manual", access_rules=printed)
     auth = {"auth_url": auth_url, "application_credential_id": made.id, "application_credential_secret": made.secret}
     session, neutron = clouds.connect({**known, "auth": auth}).session, user.endpoint_for("network")
 
@@ -112,6 +120,17 @@ def test_the_manuals_access_rules_permit_the_neutron_reads_that_nova_makes_for_a
     # A new Neutron cannot list ports before it has read something else from its database.
     assert [status("GET", "security-groups?id=x"), status("GET", "ports?device_id=x")] == [200, 200]
     assert status("POST", "ports") == 401
+
+    file = tmp_path / "clouds.yaml"
+    file.write_text(yaml.safe_dump({"clouds": {"named": {**known, "auth": auth}}}))
+    options = {"config_file": str(file), "only_named_servers": True}
+    nova = read("named", servers=dict([node]), **options)["credential"]["endpoint"]
+    assert other[1] in " ".join(read("named", servers=dict([node, other]), **options)["problems"])
+    starts = (
+        session.post(f"{nova}/servers/{key}/action", json={"os-start": None}, raise_exc=False)
+        for _name, key in (node, other)
+    )
+    assert [answer.status_code == 401 for answer in starts] == [False, True]
 
 
 def test_the_version_of_nova_is_discovered_if_its_url_has_none(

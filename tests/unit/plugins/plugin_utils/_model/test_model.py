@@ -499,7 +499,7 @@ def test_a_group_cannot_prefer_two_nodes() -> None:
         ),
         (
             {"fencing": "openstack", "cloud": "openstack"},
-            """--access-rules '[{"service": "compute", "method": "GET", "path": "/**/servers/*"}, """,
+            "See docs/fencing.md#the-credential-in-openstack",
         ),
         ({"fencing_cloud": "x"}, "cloudvip_fencing_cloud = 'x': expected cloudvip_fencing: openstack beside it"),
         (

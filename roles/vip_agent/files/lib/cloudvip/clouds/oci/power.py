@@ -16,9 +16,10 @@ OFF = PowerGoal("STOP", ("STOPPED", "TERMINATED"), ("STOPPING", "TERMINATING"), 
 ON = PowerGoal("START", ("RUNNING",), ("STARTING", "PROVISIONING", "STOPPING"), ("TERMINATING", "TERMINATED"))
 _STATES = (*OFF.done, *OFF.under_way, *ON.done, *ON.under_way, "MOVING", "CREATING_IMAGE")
 _TAG_DOUBT = (
-    "if cloudvip_fencing_tag is set, the instance needs that tag. If it has the tag, remove cloudvip_fencing_tag and "
-    "give the cluster a compartment of its own: Oracle lists INSTANCE_POWER_ACTIONS among the permissions that a tag "
-    "cannot limit (docs.oracle.com/en-us/iaas/Content/Tagging/Tasks/managingaccesswithtags.htm)"
+    "if cloudvip_fencing_tag is set, the instance needs that tag. If it has the tag, give the cluster a compartment "
+    "of its own, and write cloudvip_fencing_scope: compartment in place of the tag: Oracle lists "
+    "INSTANCE_POWER_ACTIONS among the permissions that a tag cannot limit "
+    "(docs.oracle.com/en-us/iaas/Content/Tagging/Tasks/managingaccesswithtags.htm)"
 )
 
 
