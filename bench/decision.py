@@ -16,7 +16,8 @@ from bench.stats import Measure, Series
 
 _GROUP = "crm_resource --resource cloudvip-main"
 _SETTLE = "crm_resource --wait --timeout=60s"
-_MONITOR_SECONDS = 5
+# Seconds: Pacemaker's monitor interval, and a round of the health service.
+_MONITOR_SECONDS, _ROUND_SECONDS = 5, 2
 _AGENT = "OCF_ROOT=/usr/lib/ocf OCF_RESKEY_group=main /usr/lib/ocf/resource.d/cloudvip/vips"
 
 
@@ -26,7 +27,8 @@ def claim(site: Site) -> float:
     Raises BenchError.
     """
     timed = f"began=$(date +%s%N) && {_AGENT} start >&2 && echo $(($(date +%s%N) - began))"
-    return int(site.run(f"{_AGENT} stop >&2 && {timed}")) / 1e6
+    # The stop wakes the health and history services. In a takeover that happens on another node, so let them finish.
+    return int(site.run(f"{_AGENT} stop >&2 && sleep 1 && {timed}")) / 1e6
 
 
 def monitor(site: Site) -> float:
@@ -103,10 +105,10 @@ def _drill(site: Site, phase: float, kind: str) -> float:
     return max(float(vip["outage_ms"]) for vip in report["vips"])
 
 
-def _move(site: Site, _phase: float) -> float:
-    """Return the duration of `cloudvip move` in ms."""
+def _move(site: Site, phase: float) -> float:
+    """Return the duration of `cloudvip move` in ms. phase: the part of the health service's round to wait first."""
     timed = "began=$(date +%s%N) && cloudvip move >&2 && echo $(($(date +%s%N) - began))"
-    return int(site.run(timed, _holder(site))) / 1e6
+    return int(site.run(f"sleep {phase * _ROUND_SECONDS} && {timed}", _holder(site))) / 1e6
 
 
 def engines(before: Site, now: Site, repetitions: int) -> list[Measure]:
