@@ -9,8 +9,7 @@ on its way to a node is unsealed, from the inventory. Runs on nodes too.
 
 import hashlib
 import re
-from collections.abc import Iterable, Mapping
-from typing import Any
+from typing import Any, Dict, Iterable, List, Mapping
 
 from ._redaction import HIDDEN
 from ._secrets import masked
@@ -27,12 +26,12 @@ def sealed(text: str) -> str:
     return f"{shown.replace(HIDDEN, '...')} #sealed-{hashlib.sha256(text.encode()).hexdigest()[:8]}"
 
 
-def sealed_checks(checks: Iterable[Mapping[str, Any]]) -> list[dict[str, Any]]:
+def sealed_checks(checks: Iterable[Mapping[str, Any]]) -> List[Dict[str, Any]]:
     """Return health checks with their commands and URLs sealed."""
     return [{**check, **{key: sealed(check[key]) for key in ("command", "url") if key in check}} for check in checks]
 
 
-def sealed_site(site: Mapping[str, Any]) -> dict[str, Any]:
+def sealed_site(site: Mapping[str, Any]) -> Dict[str, Any]:
     """Return the section `site` of config.json with the services' tests sealed."""
     tests = {name: sealed(test) for name, test in site.get("tests", {}).items()}
     return {**site, **({"tests": tests} if tests else {})}
