@@ -53,7 +53,7 @@
         tasks_from: fit
         rolespec_validate: false
       vars:
-        __node_is_teardown: true
+        node_tears_down: true
 
     - name: Set the facts of absent nodes from the copies stored on the other nodes
       ansible.builtin.import_tasks: tasks/absent_node_facts.yml

@@ -179,7 +179,7 @@ def predict_model(task: Action) -> Result:
     cluster = ClusterInputs(task)
     result, problems = cluster.build(predicted=True)
     # A teardown applies none of the settings, so it does not matter which of them the inventory omits.
-    if not task.variable("__node_is_teardown"):
+    if not task.variable("node_tears_down"):
         problems += result.get("omissions", [])
         if "model" in result:
             problems += static_vips(result["model"], inputs.facts_of(cluster.nodes, task.hostvars, {}))

@@ -5,6 +5,8 @@ node_nodes: "{{ cloudvip_nodes }}"
 node_absent_nodes: "{{ cloudvip_absent_nodes | default('', true) | regex_findall('[A-Za-z0-9_.-]+') }}"
 # The node that this run removes from the cluster, if any.
 node_leaving_node: ""
+# Whether this run removes the whole cluster.
+node_tears_down: false
 node_vips: "{{ cloudvip_vips | default([] if cloudvip_pods is defined else none) }}"
 
 # begin of what `make reference` writes from plugins/plugin_utils/_base/settings.py

@@ -232,6 +232,11 @@ argument_specs:
         type: str
         default: ""
         version_added: "0.2.0"
+      node_tears_down:
+        description: Whether the same run removes the whole cluster. Settings that the inventory omits are then not refused.
+        type: bool
+        default: false
+        version_added: "0.9.0"
   only_vips:
     short_description: Refuse changes of a cluster that are not about its VIPs
     description:

@@ -81,7 +81,7 @@ def test_clusters_of_a_subnet_do_not_share_a_virtual_router_id_also_for_a_new_po
         ({}, True),
         ({"cloudvip_pods": [POD]}, False),
         ({"cloudvip_pods": [{**POD, "state": "absent"}]}, True),
-        ({"__node_is_teardown": True}, False),
+        ({"node_tears_down": True}, False),
     ],
 )
 def test_vips_in_two_subnets_do_not_make_routers_by_themselves(
@@ -103,7 +103,7 @@ def test_vips_in_two_subnets_do_not_make_routers_by_themselves(
 
 @pytest.mark.parametrize(
     ("address", "variables", "is_refused"),
-    [("192.0.2.6", {}, True), ("192.0.2.7", {}, False), ("192.0.2.6", {"__node_is_teardown": True}, False)],
+    [("192.0.2.6", {}, True), ("192.0.2.7", {}, False), ("192.0.2.6", {"node_tears_down": True}, False)],
 )
 def test_a_vip_in_a_nodes_network_configuration_is_refused(
     tmp_path: Path, address: str, variables: dict[str, Any], is_refused: bool
