@@ -19,7 +19,7 @@ The cluster decides where a group is. `claim` and `release` bypass it, for when 
 NO_CONFIG = "cloudvip: the playbook writes the configuration; run it\n"
 
 
-CHECK = "run this node's health checks; works without root, but only root runs them as the cluster does"
+CHECK = "run this node's health checks; only root runs them as the cluster does, and reads those with arguments"
 
 
 def check_options() -> argparse.ArgumentParser:
