@@ -72,6 +72,18 @@ def run(action: str, mover: Mover, **environment: str) -> tuple[int, str]:
 
 
 @pytest.mark.parametrize(
+    ("action", "instances", "is_refused"),
+    [("start", "2", True), ("start", "1", False), ("stop", "2", False), ("monitor", "2", False)],
+)
+def test_a_clone_that_would_run_on_several_nodes_claims_nothing(action: str, instances: str, is_refused: bool) -> None:
+    mover = FakeMover(Result(Outcome.SUCCESS))
+
+    code, reason = run(action, mover, OCF_RESKEY_CRM_meta_clone_max=instances)
+
+    assert (code, not mover.asked, "is cloned" in reason) == (2 * is_refused, is_refused, is_refused)
+
+
+@pytest.mark.parametrize(
     ("action", "asked"),
     [
         ("start", ("claim", "main", 56.0)),

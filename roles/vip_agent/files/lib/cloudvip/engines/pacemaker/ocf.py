@@ -89,6 +89,9 @@ def _run(
         _explain(errors, f"parameter group: {group!r}: expected the name of a VIP group")
         # Such a resource has never started, and a failed stop would have the node fenced.
         return OCF_SUCCESS if action == "stop" else OCF_ERR_ARGS
+    if action == "start" and environment.get("OCF_RESKEY_CRM_meta_clone_max", "1") != "1":
+        _explain(errors, f"group {group} is cloned, so the nodes would fight for its VIPs: run pcs resource unclone")
+        return OCF_ERR_ARGS
     if action in ("start", "stop"):
         # A slow `ip` would fail these actions, so it gets all of their time. For a monitor, it only means unknown.
         mover.netdev.timeout = _seconds(environment, 20)
