@@ -249,7 +249,7 @@ def test_the_vip_of_a_new_customer_subnet_is_reserved_before_a_new_vnic_can_get_
 
 
 def test_two_cloudvip_pods_entries_in_one_subnet_share_a_vnic_and_one_with_state_absent_gets_none() -> None:
-    again = {**POD, "name": "pod4", "address": "10.0.0.69", "state": None}
+    again = {**POD, "name": "pod4", "address": "10.0.0.69"}
     pods = [POD, again, {**POD, "subnet_id": "ocid1.subnet.other", "state": "absent"}]
 
     assert [a["label"] for a in oci_new_vnics(pods, "vrouters", facts(vr1=[]))] == ["cloudvip_pods (pod3) on vr1"]
