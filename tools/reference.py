@@ -35,7 +35,7 @@ FURTHER_ENTRY_POINTS = {"node": {"preflight", "fit", "model"}, "keepalived": {"p
 # The inputs, without the role's prefix, that the playbooks set or that follow from the model. A README omits them.
 INTERNAL_INPUTS = {
     *("engine", "examine_cluster", "fencing", "fencing_credential", "free_address", "instance_ids", "keep_open"),
-    *("keep_settings", "leaving_node", "missing_permissions", "node", "private_ips", "revisions", "vnic"),
+    *("keep_settings", "leaving_node", "missing_permissions", "node", "private_ips", "revisions", "tears_down", "vnic"),
 }
 # The sentence of an input's description that explains a computed default.
 BY_DEFAULT = re.compile(r" By default (.+?)\.(?= |$)")
