@@ -41,6 +41,8 @@ def test_the_holder_loses_no_packet_while_both_standbys_are_down_and_when_they_r
 @pytest.mark.parametrize("has_api", [True, False], ids=["with the API", "without the API"])
 @pytest.mark.parametrize("node", ["vr1", "vr2", "vr3"])
 def test_the_majority_keeps_the_vips_of_a_holder_that_is_cut_off_also_when_it_returns(cluster, node, has_api):
+    # Pacemaker might choose the majority's other node in the end, if that was still the last choice at the split.
+    wait_until("no last choice", lambda: "unhealthy" not in cluster.sh(node, "crm_mon -1 --show-node-attributes"), 60)
     if cluster.holder != node:
         cluster.sh(cluster.holder, f"cloudvip move --to {node} --temporary")
         cluster.wait_until_well()
@@ -50,7 +52,7 @@ def test_the_majority_keeps_the_vips_of_a_holder_that_is_cut_off_also_when_it_re
     new = cluster.wait_for_move(node)
 
     with Traffic(cluster) as traffic:
-        traffic.wait_for(new)
+        wait_until("answers", traffic.answers)
         cluster.since = traffic.since = time.monotonic_ns()
         assert cluster.stays(NOTICED)
         cluster.heal()
@@ -83,7 +85,7 @@ def test_a_holder_that_is_cut_off_serves_until_the_majority_has_the_api_and_then
     cluster.control.clear_faults()
 
     new = cluster.wait_for_move(old, 90)
-    traffic.wait_for(new)
+    wait_until("answers", traffic.answers)
     cluster.since = traffic.since = time.monotonic_ns()
     wait_until(f"{old} to let go", lambda: cluster.carriers(*cluster.vip_ids) == [new], 90)
     cluster.heal()
