@@ -27,7 +27,7 @@ command -v nft >/dev/null && echo {_NFT}
 """
 
 
-def command(task: Action, was_on: bool) -> list[str]:
+def stop_command(task: Action, was_on: bool) -> list[str]:
     """Return the command that ends the forwarding that only cloudvip has wanted; empty if there is none.
 
     :param was_on: whether the node forwarded before it became a router

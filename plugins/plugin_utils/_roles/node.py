@@ -73,7 +73,7 @@ def plan_former_router(task: Action, *, before: dict[str, str]) -> Result:
 
     :param before: the kernel's settings from before the node became a router
     """
-    return {"command": former_router.command(task, was_on=before["net.ipv4.ip_forward"] == "1")}
+    return {"command": former_router.stop_command(task, was_on=before["net.ipv4.ip_forward"] == "1")}
 
 
 FUNCTIONS = (plan_node, plan_former_router)

@@ -44,7 +44,7 @@ READ_ONLY_COMMANDS = {
     *("DOCTOR", "STATUS", "_FRESH_STATUS", "_STATES", "link_limits.COMMAND"),
     *("fapolicyd.command", "hooks.command", "kernel_modules.command", "systemd.command"),
     *(f"a script in {name}" for name in ("conf", "other_work", "plan", "transition")),
-    *(f"a script in {name}" for name in ("_read_state", "_refuse_ordering_cycle")),
+    *(f"a script in {name}" for name in ("_read_state", "_refuse_ordering_cycle", "stop_command")),
     *(f"an expression in {name}" for name in ("examine_drilled_holder", "identify_node", "_service_seconds")),
     *(f"an expression in {name}" for name in ("plan_oci_cli", "_examine", "_probe_node")),
 }
