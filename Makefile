@@ -106,7 +106,7 @@ previous-release:
 integration-tests: .cache/pacemaker
 	$(AS_USER) $(PYTEST) --quiet -m 'not slow and not soak and not root' tests/integration
 
-integration-tests-as-root: .cache/pacemaker
+integration-tests-as-root: .cache/pacemaker .cache/firewalls
 	$(PYTEST) --quiet -m 'not slow and not soak and root' tests/integration
 
 test-all: setup
@@ -146,7 +146,7 @@ lint: ruff
 	@tools/bootstrap lint
 	mypy
 	vermin --no-tips --quiet --target=3.6- --violations --eval-annotations roles/vip_agent/files/lib lab/echo.py \
-	  $(filter-out plugins/modules/aws_%,$(wildcard plugins/modules/[!o]*.py)) plugins/module_utils/_ping plugins/module_utils/_record $(addprefix plugins/module_utils/_,boot_addresses.py cib.py cib_groups.py cib_simulation.py firewalld.py host.py instance_metadata.py l2.py neighbours.py openstack_server.py packet_filter.py peers.py persistence.py program.py redaction.py sealed.py secrets.py unexpected.py unfenced.py)
+	  $(filter-out plugins/modules/aws_%,$(wildcard plugins/modules/[!o]*.py)) plugins/module_utils/_ping plugins/module_utils/_record $(addprefix plugins/module_utils/_,admissions.py bans.py boot_addresses.py cib.py cib_groups.py cib_simulation.py firewalld.py firewalld_bans.py host.py instance_metadata.py l2.py neighbours.py nftables.py openstack_server.py packet_filter.py peers.py persistence.py program.py redaction.py sealed.py secrets.py unexpected.py unfenced.py)
 	vermin --no-tips --quiet --target=3.10- --violations --eval-annotations plugins
 	yamllint --strict .
 	ansible-lint --offline
@@ -160,14 +160,15 @@ unit: test-tools
 	@tools/bootstrap dev
 	$(PYTEST) $(PARALLEL) --quiet -m '$(SELECT)' tests/unit tests/integration
 
-# Some integration tests need a browser, hcloud, promtool or crm_simulate.
-test-tools: .cache/pacemaker $(if $(shell command -v promtool),,.cache/prometheus)
+# Some integration tests need a browser, hcloud, promtool, crm_simulate, ufw or firewalld.
+test-tools: .cache/pacemaker .cache/firewalls $(if $(shell command -v promtool),,.cache/prometheus)
 	@tools/bootstrap programs
 
 # These packages are only unpacked, with the dependencies that this machine lacks: installed, they would start servers.
 .cache/prometheus: PACKAGES = prometheus
 .cache/pacemaker: PACKAGES = $$(apt-get install --simulate --no-install-recommends pacemaker-cli-utils | awk '/^Inst/ {print $$2}')
-.cache/prometheus .cache/pacemaker:
+.cache/firewalls: PACKAGES = firewalld ufw $$(apt-get install --simulate --no-install-recommends firewalld ufw $(if $(shell command -v busctl),,systemd) | awk '/^Inst/ {print $$2}')
+.cache/prometheus .cache/pacemaker .cache/firewalls:
 	mkdir -p $@.partial
 	-[ "$$(id -u)" -ne 0 ] || apt-get update --quiet
 	cd $@.partial && apt-get download --quiet $(PACKAGES) && for each in *.deb; do dpkg-deb --extract "$$each" . || exit; done \

@@ -102,7 +102,8 @@ def _firewalld(node: str) -> Iterator[Item]:
     # first reloaded. So search all policies if there is no cloudvip policy yet.
     for policy in [name for name in policies if name.startswith("cloudvip")] or policies:
         for rule in sh(node, f"firewall-cmd --policy={policy} --list-rich-rules").strip().splitlines():
-            if "icmp-type" not in rule:
+            # The rules that drop have no effect until somebody is banned.
+            if "icmp-type" not in rule and not rule.endswith(" drop"):
                 commands = (
                     f"firewall-cmd --policy={policy} --{v}-rich-rule={quote(rule)}" for v in ("remove", "query", "add")
                 )

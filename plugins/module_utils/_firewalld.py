@@ -10,28 +10,48 @@ from xml.etree.ElementTree import Element, ParseError, fromstring
 
 from ._peers import ALL_TRAFFIC, PCS
 
-# A built-in policy that holds the rules for peers and clients until firewalld has loaded cloudvip's own policies. Every
-# firewalld with policies has it, and it too applies to packets from any zone to the host.
+# A built-in policy that holds the rules for peers until firewalld has loaded cloudvip's own policies. Every firewalld
+# with policies has it, and it too applies to packets from any zone to the host.
 FALLBACK_POLICY = "allow-host-ipv6"
+PORTS_POLICY = "cloudvip-ports"
+# The policies that keep the sources of zones such as `drop` from the ports, and from being forwarded.
+BANS_POLICY, FORWARD_BANS_POLICY = "cloudvip-bans", "cloudvip-fw-bans"
+# A rule for a VIP's port looks like anybody's, so it has this priority as a mark: see cloudvip-ports.xml.j2.
+PORT_PRIORITY = 25847
 _OPENED = "|".join(
     f'port port="{ports}" protocol="{protocol}"' if ports else f'protocol value="{protocol}"'
     for protocol, ports, _description in (*ALL_TRAFFIC, PCS)
 )
-# Matches the rules that the role firewall adds. No other program puts such rules for peers into FALLBACK_POLICY. A rule
-# for a VIP's port looks like anybody's, so it has a priority as a mark: see cloudvip-ports.xml.j2.
-_OURS = re.compile(
-    rf'rule family="ipv[46]" source address="\S+" ({_OPENED}) accept'
-    r'|rule priority="25847" family="ipv[46]" source address="\S+" destination address="\S+" port .* accept'
+# Matches the rules that the role firewall adds. No other program puts such rules for peers into FALLBACK_POLICY.
+_PORT_RULE = re.compile(
+    rf'rule priority="{PORT_PRIORITY}" family="ipv[46]" source address="\S+" destination address="\S+" port .* accept'
 )
+OURS = re.compile(rf'rule family="ipv[46]" source address="\S+" ({_OPENED}) accept|{_PORT_RULE.pattern}')
 _TEXT = re.compile(r'"((?:\\.|[^"\\])*)"')
 
 
 class FirewalldPolicy(NamedTuple):
-    """A parsed policy file: its rich rules, whether its egress zone is the host itself, and its ingress zones."""
+    """The settings of a policy, or of a zone, which firewalld treats as a policy with the priority 0.
+
+    :param rules: the rich rules
+    :param to_host: whether the egress zone is the host itself
+    :param allowed: the open services, ports and protocols, as the elements of rich rules
+    """
 
     rules: Sequence[str]
     to_host: bool
     ingress: Sequence[str] = ()
+    egress: Sequence[str] = ()
+    priority: int = 0
+    target: str = ""
+    sources: Sequence[str] = ()
+    interfaces: Sequence[str] = ()
+    allowed: Sequence[str] = ()
+
+    @property
+    def every_rule(self) -> List[str]:
+        """The rich rules, and one for each element of `allowed`."""
+        return [*self.rules, *(f"rule {element} accept" for element in self.allowed)]
 
 
 class Zones(NamedTuple):
@@ -42,14 +62,48 @@ class Zones(NamedTuple):
 
 
 def read(text: str) -> FirewalldPolicy:
-    """Parse the XML of a firewalld policy. Raises ValueError."""
+    """Parse the XML of a firewalld policy, zone or service. Raises ValueError."""
     try:
         policy = fromstring(text)
     except (ParseError, ValueError) as error:
         raise ValueError(f"expected a policy of firewalld in XML: {error}") from error
-    zones = [zone.get("name") for zone in policy.iterfind("egress-zone")]
-    ingress = [zone.get("name", "") for zone in policy.iterfind("ingress-zone")]
-    return FirewalldPolicy([" ".join(_words(rule)) for rule in policy.iterfind("rule")], zones == ["HOST"], ingress)
+    ingress, egress, interfaces = (
+        sorted(each.get("name", "") for each in policy.iterfind(tag))
+        for tag in ("ingress-zone", "egress-zone", "interface")
+    )
+    sources = [
+        each.get("address") or each.get("mac") or f"ipset:{each.get('ipset')}" for each in policy.iterfind("source")
+    ]
+    rich_rules = [" ".join(_words(rule)) for rule in policy.iterfind("rule")]
+    allowed = [" ".join(_words(each)) for each in policy if each.tag in ("service", "port", "protocol")]
+    priority, target = int(policy.get("priority", -1)), policy.get("target", "")
+    return FirewalldPolicy(
+        rich_rules, egress == ["HOST"], ingress, egress, priority, target, sources, interfaces, allowed
+    )
+
+
+def settings(answer: str) -> FirewalldPolicy:
+    """Parse the settings of a loaded policy or zone, as busctl prints them."""
+    ingress, egress, sources, interfaces = (
+        sorted(list_setting(answer, name)) for name in ("ingress_zones", "egress_zones", "sources", "interfaces")
+    )
+    priority, target = re.search(r'"priority" i (-?\d+)', answer), re.search(r'"target" s "([^"]*)"', answer)
+    listed = re.search(r'"ports" a\(ss\) (\d+) (.*)', answer, re.DOTALL)
+    ports = quoted_strings(listed.group(2))[: 2 * int(listed.group(1))] if listed else []
+    allowed = [
+        *(f'service name="{name}"' for name in list_setting(answer, "services")),
+        *(f'port port="{port}" protocol="{protocol}"' for port, protocol in zip(ports[::2], ports[1::2])),
+        *(f'protocol value="{name}"' for name in list_setting(answer, "protocols")),
+    ]
+    rich_rules = [*rules(answer), *list_setting(answer, "rules_str")]
+    number, word = int(priority.group(1)) if priority else 0, target.group(1) if target else ""
+    return FirewalldPolicy(rich_rules, egress == ["HOST"], ingress, egress, number, word, sources, interfaces, allowed)
+
+
+def service_entries(service: FirewalldPolicy) -> List[Tuple[str, str]]:
+    """Return the protocol and the port, which may be empty, of each entry of a service."""
+    entries = (dict(re.findall(r'(\w+)="([^"]*)"', element)) for element in service.allowed)
+    return [(each.get("protocol") or each.get("value", ""), each.get("port", "")) for each in entries]
 
 
 def _words(element: Element) -> List[str]:
@@ -122,36 +176,46 @@ def plan(
     for name, policy in wanted.items():
         now = loaded.get(name)
         if now is not None:
-            changes += _change(name, policy.rules, now)
+            changes += _change(f"--policy={name}", policy.rules, now)
         elif policy.to_host and loaded_fallback is not None:
             fallback_rules += policy.rules
         elif policy.rules:
             unknown.append(name)
     if loaded_fallback is not None:
-        changes += _change(FALLBACK_POLICY, fallback_rules, list(filter(_OURS.fullmatch, loaded_fallback)))
+        changes += _change(f"--policy={FALLBACK_POLICY}", fallback_rules, list(filter(OURS.fullmatch, loaded_fallback)))
     return changes, unknown
 
 
-def adds_ports_to_fallback(commands: Iterable[Sequence[str]]) -> bool:
-    """Return whether these calls of firewall-cmd open a VIP's port in `FALLBACK_POLICY`."""
-    options = (option for each in commands if each[0] == f"--policy={FALLBACK_POLICY}" for option in each)
-    return any(option.startswith("--add-rich-rule") and "destination address" in option for option in options)
+def plan_zones(wanted: Mapping[str, Sequence[str]], now: Mapping[str, FirewalldPolicy]) -> List[List[str]]:
+    """Return the calls that leave only the `wanted` rules for VIPs' ports in each zone."""
+    return [
+        call
+        for name, zone in now.items()
+        for call in _change(f"--zone={name}", wanted.get(name, ()), list(filter(_PORT_RULE.fullmatch, zone.rules)))
+    ]
 
 
-def unsave(saved: FirewalldPolicy) -> List[List[str]]:
-    """Return the calls that remove cloudvip's rules from the permanent settings of `FALLBACK_POLICY`.
+def in_safe_order(calls: Sequence[List[str]]) -> List[List[str]]:
+    """Return the calls that add rules, and then those that remove rules, in reverse. So no client is ever refused."""
+    removals = [call for call in calls if call[-1].startswith("--remove-rich-rule")]
+    return [*(call for call in calls if call not in removals), *reversed(removals)]
+
+
+def unsave(saved: FirewalldPolicy, saved_zones: Mapping[str, FirewalldPolicy]) -> List[List[str]]:
+    """Return the calls that remove cloudvip's rules from the permanent settings of `FALLBACK_POLICY` and the zones.
 
     `firewall-cmd --runtime-to-permanent` copies them there. A port that is closed later would then open at each reload.
     """
-    ours = list(filter(_OURS.fullmatch, saved.rules))
-    return [["--permanent", *options] for options in _change(FALLBACK_POLICY, (), ours)]
+    ours = list(filter(OURS.fullmatch, saved.rules))
+    calls = [*_change(f"--policy={FALLBACK_POLICY}", (), ours), *plan_zones({}, saved_zones)]
+    return [["--permanent", *options] for options in calls]
 
 
-def _change(name: str, wanted: Sequence[str], now: Sequence[str]) -> List[List[str]]:
+def _change(where: str, wanted: Sequence[str], now: Sequence[str]) -> List[List[str]]:
     added = [f"--add-rich-rule={rule}" for rule in wanted if rule not in now]
     removed = [f"--remove-rich-rule={rule}" for rule in now if rule not in wanted]
     # firewall-cmd cannot add and remove rules in the same call.
-    return [[f"--policy={name}", *options] for options in (added, removed) if options]
+    return [[where, *options] for options in (added, removed) if options]
 
 
 def runtime_only(running: str, permanent: str, ignored: Sequence[str] = ()) -> List[str]:
@@ -163,7 +227,7 @@ def runtime_only(running: str, permanent: str, ignored: Sequence[str] = ()) -> L
         if zone not in ignored
         for setting, values in settings.items()
         for value in values
-        if value not in kept.get(zone, {}).get(setting, [])
+        if value not in kept.get(zone, {}).get(setting, []) and not _PORT_RULE.fullmatch(value)
     ]
 
 

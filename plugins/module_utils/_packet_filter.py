@@ -1,25 +1,22 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Plan the iptables, nftables and ufw rules that admit a cluster's nodes and its VIPs' clients; pure functions.
+"""Detect a node's firewall, and plan the rules for iptables and ufw; pure functions.
 
 cloudvip's rules are recognised by their comment. All other rules keep their text and position.
 """
 
 import re
-import zlib
 from ipaddress import ip_address, ip_network
 from itertools import product
-from typing import Any, Dict, Iterable, List, Mapping, NamedTuple, Optional, Sequence, Set, Tuple
+from typing import Any, Dict, Iterable, Iterator, List, Mapping, NamedTuple, Optional, Sequence, Set, Tuple
+
+from . import _bans as bans
+from ._bans import Admission, FilterChains, FilterRule, Packets, PacketTest, Place
 
 MARK = "cloudvip"
 # The comment of the iptables rules for the ports of VIPs, which have another place in their chain.
 _PORT_MARK = "cloudvip-port"
-INCLUDE = "/etc/cloudvip/firewall.nft"
-# The wildcard makes nft tolerate a missing file. A missing file with a plain name would abort the whole ruleset.
-INCLUDE_LINE = f'include "{INCLUDE}*";'
-# Debian keeps this file when the package nftables is removed.
-CONFIGURATION = "/etc/nftables.conf"
 
 SAVED = {
     "netfilter-persistent.service": {4: "/etc/iptables/rules.v4", 6: "/etc/iptables/rules.v6"},
@@ -38,13 +35,9 @@ UFW_FILES = (
     *((6, "/etc/ufw/before6.rules"), (6, "/etc/ufw/after6.rules")),
 )
 _UFW_PREFIX = {4: "ufw", 6: "ufw6"}
-# after.rules refuses some ports, such as Samba's, by jumping to these chains, which the file does not define.
-_UFW_REFUSALS = ("ufw-skip-to-policy-input", "ufw6-skip-to-policy-input")
-
-_REFUSE = "refuse"
-_NUMBERS = {"vrrp": "112"}
-_Range = Tuple[int, int]
-_ALL_PORTS = ((0, 65535),)
+UFW_USER_FILES = {4: "/etc/ufw/user.rules", 6: "/etc/ufw/user6.rules"}
+# after.rules sends some ports, such as Samba's, straight to the default policy by a jump to such a chain.
+_UFW_POLICY = re.compile(r"ufw6?-skip-to-policy-")
 
 
 class OpenPort(NamedTuple):
@@ -76,58 +69,14 @@ class Openings(NamedTuple):
     ports: Sequence[VipPort] = ()
 
 
-class FilterRule(NamedTuple):
-    """A firewall rule, reduced to the properties that decide where cloudvip's rules go.
-
-    :param target: ``refuse`` for a drop or reject, otherwise the chain to jump to or another verdict
-    :param own_id: a comparable identity if cloudvip has added the rule; None for other rules
-    :param ports: the ports at which the rule matches the new connections of ordinary clients. Empty for a rule that
-        selects other packets, such as a blocklist or a rate limit
-    :param leaves: whether a matching packet may skip the rest of the chain without having been accepted
-    """
-
-    target: Optional[str]
-    conditional: bool
-    own_id: Optional[Sequence[str]] = None
-    ports: Sequence[_Range] = _ALL_PORTS
-    leaves: bool = False
+def openings(options: Mapping[str, Any]) -> Openings:
+    """Return the openings that the options of the module packet_filter describe."""
+    services = [OpenPort(each["protocol"], each.get("ports")) for each in options["services"]]
+    ports = [VipPort(**each) for each in options["ports"]]
+    return Openings(options["peers"], services, options["forward"], options["interfaces"], ports)
 
 
-def blocks(rule: FilterRule, chains: Mapping[str, Sequence[FilterRule]], partly: bool) -> bool:
-    """Return whether a rule drops or rejects all packets that reach it, or with `partly`, any of them."""
-    targets = [rule.target] if partly or not rule.conditional else []
-    # Chains may jump to each other in a cycle.
-    seen: Set[Optional[str]] = set()
-    while targets:
-        target = targets.pop()
-        if target not in seen:
-            seen.add(target)
-            targets += [other.target for other in chains.get(target or "", ()) if not other.conditional]
-    return _REFUSE in seen
-
-
-def closes(rule: FilterRule, chains: Mapping[str, Sequence[FilterRule]], ports: Sequence[_Range]) -> bool:
-    """Return whether a rule keeps ordinary clients from reaching a later rule that opens one of these ports."""
-    pending = [rule]
-    seen: Set[Optional[str]] = set()
-    while pending:
-        each = pending.pop()
-        if each.target not in seen and any(a <= d and c <= b for (a, b), (c, d) in product(each.ports, ports)):
-            if each.target in (_REFUSE, *_UFW_REFUSALS) or rule.leaves:
-                return True
-            seen.add(each.target)
-            pending += chains.get(each.target or "", ())
-    return False
-
-
-def _ranges(text: str) -> List[_Range]:
-    """Return the ports and ranges in a text such as ``22,8000:8010``; all ports if it names a service or a set."""
-    if not re.fullmatch(r"\d+([:,-]\d+)*", text):
-        return list(_ALL_PORTS)
-    return [(int(ends[0]), int(ends[-1])) for ends in (re.split("[:-]", part) for part in text.split(","))]
-
-
-def _ports_of(wanted: Openings, versions: Sequence[int]) -> List[VipPort]:
+def ports_of(wanted: Openings, versions: Sequence[int]) -> List[VipPort]:
     """Return the VIPs' ports of these IP versions in normal form; `source` is empty for everyone. Raises ValueError."""
     found = []
     for port in wanted.ports:
@@ -189,41 +138,44 @@ class IptablesEdit(NamedTuple):
 
 _APPEND = re.compile(r"(?:\[\d+:\d+\]\s+)?-A\s+(\S+)\s*(.*?)\s*")
 _WORD = re.compile(r'"((?:\\.|[^"\\])*)"|(\S+)')
-_UNCONDITIONAL = {"-j", "-g", "-m", "--comment", "--reject-with"}
-# The options whose value does not decide whether a rule applies to ordinary clients.
-_FOR_ANY_CLIENT = {*_UNCONDITIONAL, "-i", "--dport", "--dports"}
+_VERDICTS = {
+    **dict.fromkeys(("", "LOG", "NFLOG", "ULOG", "AUDIT", "SET"), ""),
+    **{name.upper(): name for name in (bans.ACCEPT, bans.RETURN, *bans.REFUSALS)},
+    "TARPIT": bans.DROP,
+}
+_FIELDS = {
+    **dict.fromkeys(("-s", "--source", "--src", "--src-range"), "source"),
+    **dict.fromkeys(("-d", "--destination", "--dst", "--dst-range"), "destination"),
+    **dict.fromkeys(("-p", "--protocol"), "protocol"),
+    **dict.fromkeys(("--dport", "--dports", "--destination-port", "--destination-ports"), "port"),
+    **dict.fromkeys(("-i", "--in-interface"), "incoming"),
+    **dict.fromkeys(("-o", "--out-interface"), "outgoing"),
+}
+_JUMPS = {"-j": bans.JUMP, "--jump": bans.JUMP, "-g": bans.GOTO, "--goto": bans.GOTO}
+# The options that select no packets, or only qualify another option.
+_PASSIVE = re.compile(r"-m|--(match|comment|reject-with|n?f?log-.*|limit-burst|hashlimit-(?!upto|above).*)")
+_PORT = re.compile(r"-m (tcp|udp) --dport (\S+)")
+_CHAINS = {"peers": "INPUT", "ports": "INPUT", "forward": "FORWARD"}
 
 
 def iptables_rules(wanted: Openings, version: int) -> Dict[str, List[str]]:
-    """Return cloudvip's iptables rules for the chains INPUT and FORWARD, for one IP version."""
+    """Return cloudvip's iptables rules for one IP version, without their chain: for peers, ports and forward."""
     end = f"-m comment --comment {MARK} -j ACCEPT"
     peers = [address for address in map(ip_address, wanted.peers) if address.version == version]
     between = [f"-i {one} -o {other} {end}" for one, other in product(wanted.interfaces, repeat=2) if version == 4]
-    of_peers = [
-        f"-s {peer}/{peer.max_prefixlen} {_iptables_match(service)} {end}"
-        for peer in peers
-        for service in wanted.services
-    ]
-    of_clients = [
-        f"{port.source and f'-s {port.source} '}-d {ip_network(port.address)} "
-        f"{_iptables_match(OpenPort(port.protocol, port.ports))} -m comment --comment {_PORT_MARK} -j ACCEPT"
-        for port in _ports_of(wanted, [version])
-    ]
     return {
-        "INPUT": [*of_peers, *of_clients],
-        "FORWARD": (between if wanted.interfaces else [end]) if wanted.forward else [],
+        "peers": [
+            f"-s {peer}/{peer.max_prefixlen} {_iptables_match(service)} {end}"
+            for peer in peers
+            for service in wanted.services
+        ],
+        "ports": [
+            f"{port.source and f'-s {port.source} '}-d {ip_network(port.address)} "
+            f"{_iptables_match(OpenPort(port.protocol, port.ports))} -m comment --comment {_PORT_MARK} -j ACCEPT"
+            for port in ports_of(wanted, [version])
+        ],
+        "forward": (between if wanted.interfaces else [end]) if wanted.forward else [],
     }
-
-
-def ufw_rules(wanted: Openings, version: int, text: str) -> Dict[str, List[str]]:
-    """Return cloudvip's rules for each ufw chain that `text` declares: a ufw rule file, or the loaded rules."""
-    declared, ufw = re.findall(r"^:(\S+)", text, re.MULTILINE), _UFW_PREFIX[version]
-    chains = {
-        f"{ufw}-before-input": iptables_rules(wanted._replace(ports=()), version)["INPUT"],
-        f"{ufw}-after-input": iptables_rules(wanted._replace(peers=()), version)["INPUT"],
-        f"{ufw}-after-forward": iptables_rules(wanted, version)["FORWARD"],
-    }
-    return {name: rules for name, rules in chains.items() if name in declared}
 
 
 def is_ufw_enabled(settings: str) -> bool:
@@ -232,288 +184,187 @@ def is_ufw_enabled(settings: str) -> bool:
 
 
 def _iptables_match(service: OpenPort) -> str:
-    if service.protocol in _NUMBERS:
-        return f"-p {_NUMBERS[service.protocol]}"
+    if service.protocol == "vrrp":
+        return f"-p {bans.PROTOCOLS['vrrp']}"
     return f"-p {service.protocol} -m {service.protocol} --dport {str(service.ports).replace('-', ':')}"
 
 
-def _iptables_rule(specification: str) -> FilterRule:
-    words = [quoted or word for quoted, word in _WORD.findall(specification)]
-    pairs = [(words[index - 1], word) for index, word in enumerate(words) if index]
-    options = {word for word in words if word.startswith("-")}
-    matches = {value for option, value in pairs if option == "-m"}
-    target = next((value for option, value in pairs if option in ("-j", "-g")), None)
-    own_id = None
-    if ("--comment", MARK) in pairs or ("--comment", _PORT_MARK) in pairs:
+def _iptables_rule(specification: str, text: str = "", position: int = -1) -> FilterRule:
+    # Each option with its values, and whether it is negated. A quoted word is always a value.
+    options: List[Tuple[str, List[str], bool]] = []
+    negated = False
+    for quoted, word in _WORD.findall(specification):
+        if word.startswith("-"):
+            options.append((word, [], negated))
+        elif word != "!" and options:
+            options[-1][1].append(quoted or word)
+        negated = word == "!"
+    tests = [test for option in options for test in _iptables_tests(*option)]
+    jump, target = next(
+        ((_JUMPS[name], " ".join(values)) for name, values, _not in options if name in _JUMPS), ("", "")
+    )
+    own_id = ""
+    if any(name == "--comment" and values in ([MARK], [_PORT_MARK]) for name, values, _not in options):
         # Normalise the rule: iptables releases print its words in different orders, and some print protocol numbers.
-        names = {number: name for name, number in _NUMBERS.items()}
-        own_id = sorted(names.get(word, word) if before == "-p" else word for before, word in [("", words[0]), *pairs])
-    return FilterRule(
-        target=_REFUSE if target in ("DROP", "REJECT") else target,
-        conditional=bool(options - _UNCONDITIONAL or matches - {"comment"}),
-        own_id=own_id,
-        ports=_iptables_ports(words),
-        leaves=target == "RETURN" or "-g" in options,
-    )
+        words = (f"{'!' * is_negated}{name} {' '.join(values)}" for name, values, is_negated in options)
+        own_id = " ".join(sorted("-p 112" if word == "-p vrrp" else word for word in words))
+    if _UFW_POLICY.match(target):
+        # With an address, such a jump is the owner's ban. ufw's own ones count as its default policy.
+        is_ban = any(test.field in ("source", "destination") for test in tests)
+        return FilterRule(text, tests, bans.DROP if is_ban else "", target * (not is_ban), own_id, position)
+    verdict, target = (_VERDICTS[target], "") if target in _VERDICTS else (jump, target)
+    return FilterRule(text, tests, verdict, target, own_id, position)
 
 
-def _iptables_ports(words: Sequence[str]) -> Sequence[_Range]:
-    """Return the `ports` of a FilterRule."""
-    ports: Sequence[_Range] = _ALL_PORTS
-    for before, option, value, after in zip(["", *words], words, [*words[1:], ""], [*words[2:], "", ""]):
-        is_negated = before == "!"
-        # Ordinary clients meet no other test. So they meet its negation, as in a rule that refuses all but one network.
-        is_met = {
-            "-p": value in ("tcp", "udp", "all"),
-            "--state": "NEW" in value,
-            "--ctstate": "NEW" in value,
-            "--syn": True,
-            "--tcp-flags": after == "SYN",
-        }.get(option)
-        if option in ("--dport", "--dports") and not is_negated:
-            ports = _ranges(value)
-        elif option.startswith("-") and option not in _FOR_ANY_CLIENT and bool(is_met) == is_negated:
-            return ()
-    return ports
+def _iptables_tests(option: str, words: Sequence[str], negated: bool) -> List[PacketTest]:
+    values = " ".join(words).split(",")
+    if option in _FIELDS:
+        return bans.field_tests(
+            _FIELDS[option], [value.lower() for value in values] if option == "-p" else values, negated
+        )
+    if option in ("--state", "--ctstate"):
+        return bans.state_tests(values, negated)
+    if option == "--match-set" and words[1:] in (["src"], ["dst"]):
+        return [PacketTest("source" if words[1] == "src" else "destination", [f"@ipset {words[0]}"], negated)]
+    is_usual = {
+        "--syn": True,
+        "--tcp-flags": words[1:] == ["SYN"],
+        "--limit": True,
+        "--hashlimit-upto": True,
+        "--dst-type": "LOCAL" in values,
+        "--rt-type": False,
+    }.get(option)
+    if is_usual is not None:
+        return [bans.USUAL if is_usual != negated else bans.UNUSUAL]
+    return [] if option in _JUMPS or _PASSIVE.fullmatch(option) else [bans.UNKNOWN]
 
 
-def edit_iptables(text: str, wanted: Mapping[str, Sequence[str]]) -> IptablesEdit:
-    """Insert cloudvip's rules into the table ``filter`` of a text in the format of ``iptables-save``.
+class FilterTable(NamedTuple):
+    """The table ``filter`` of iptables. A rule's `position` is the index of its line.
 
-    The rules for peers go above the first rule that drops or rejects anything. The others admit strangers, so specific
-    blocks keep their effect: a VIP's port goes above the first rule that would close it to ordinary clients, and
-    forwarding above the first rule that refuses everything. A text without the table is returned unchanged.
+    :param dropping: the chains whose policy is to drop
+    :param end: the index of the line COMMIT; None if the text has no such table
     """
-    commands: List[str] = []
-    for (chain, rules), mark in product(wanted.items(), (MARK, _PORT_MARK)):
-        text, more = _edit_chain(text, chain, [rule for rule in rules if mark in rule.split()], mark)
-        commands += more
-    return IptablesEdit(text, commands)
+
+    chains: Dict[str, List[FilterRule]]
+    dropping: Set[str]
+    end: Optional[int]
 
 
-def _edit_chain(text: str, chain: str, rules: Sequence[str], mark: str) -> IptablesEdit:
-    """Make `rules` the only ones in the chain with the comment `mark`."""
-    lines = text.splitlines(keepends=True)
-    every, end = _filter(lines)
-    if end is None:
-        return IptablesEdit(text, [])
-    chains = {name: [rule for _number, rule in numbered] for name, numbered in every.items()}
-    own = {number: rule.own_id for number, rule in every.get(chain, ()) if mark in (rule.own_id or ())}
-    others = [(number, rule) for number, rule in every.get(chain, ()) if number not in own]
-    new, is_input = [_iptables_rule(rule) for rule in rules], chain.upper().endswith("INPUT")
-    ports = _ranges(",".join(re.findall(r"--dport (\S+)", " ".join(rules))))
-    refusing = (
-        number
-        for number, rule in others
-        if (blocks(rule, chains, is_input) if mark == MARK else closes(rule, chains, ports))
-    )
-    limit = next(refusing, len(lines))
-    if list(own.values()) == [rule.own_id for rule in new] and all(number < limit for number in own):
-        return IptablesEdit(text, [])
-    before = [number for number, _rule in others if number < limit]
-    position = limit if limit < len(lines) else before[-1] + 1 if before else end
-    added = [f"-A {chain} {rule}\n" for rule in rules]
-    kept = [(number, line) for number, line in enumerate(lines) if number not in own]
-    return IptablesEdit(
-        "".join([*(line for n, line in kept if n < position), *added, *(line for n, line in kept if n >= position)]),
-        [
-            *(re.sub(r".*?-A", "-D", lines[number].strip(), count=1) for number in own),
-            *(f"-I {chain} {number} {rule}" for number, rule in enumerate(rules, len(before) + 1)),
-        ],
-    )
-
-
-def _filter(lines: Sequence[str]) -> Tuple[Dict[str, List[Tuple[int, FilterRule]]], Optional[int]]:
-    """Parse the table ``filter``. Return each chain's rules with their line numbers, and the line number of COMMIT."""
-    rules: Dict[str, List[Tuple[int, FilterRule]]] = {}
-    inside = False
-    for number, line in enumerate(lines):
+def parse_iptables(text: str, origin: str = "") -> FilterTable:
+    """Parse a text in the format of ``iptables-save``. `origin` is its file, or the program that has listed it."""
+    table, inside = FilterTable({}, set(), None), False
+    for number, line in enumerate(text.splitlines()):
+        found = inside and _APPEND.fullmatch(line)
         if line.startswith("*"):
             inside = line.strip() == "*filter"
         elif inside and line.strip() == "COMMIT":
-            return rules, number
-        found = inside and _APPEND.fullmatch(line)
-        if found:
-            rules.setdefault(found.group(1), []).append((number, _iptables_rule(found.group(2))))
-    return rules, None
+            return table._replace(end=number)
+        elif inside and line.startswith(":") and line[1:].split():
+            name, *policy = line[1:].split()
+            table.chains.setdefault(name, [])
+            table.dropping.update([name] * ("DROP" in policy))
+        elif found:
+            where = f"{origin}:{number + 1}" if origin.startswith("/") else origin
+            rule = _iptables_rule(found.group(2), f"{where}: -A {found.group(1)} {found.group(2)}", number)
+            table.chains.setdefault(found.group(1), []).append(rule)
+    return FilterTable({}, set(), None)
 
 
-# nftables
+def ufw_chains(version: int) -> Dict[str, str]:
+    """Return the chain of ufw for each kind of cloudvip's rules."""
+    ufw = _UFW_PREFIX[version]
+    return {"peers": f"{ufw}-before-input", "ports": f"{ufw}-after-input", "forward": f"{ufw}-after-forward"}
 
 
-class NftablesPlan(NamedTuple):
-    """The changes that put cloudvip's rules into the filter chains of nftables.
+def ufw_table(version: int, texts: Mapping[str, str]) -> FilterTable:
+    """Return the table that ufw makes of its files."""
+    chains = {name: rules for path, text in texts.items() for name, rules in parse_iptables(text, path).chains.items()}
+    for hook in ("input", "forward"):
+        parts = (f"{_UFW_PREFIX[version]}-{part}-{hook}" for part in ("before", "user", "after"))
+        chains[hook.upper()] = [*(FilterRule("", (), bans.JUMP, part) for part in parts), *chains.get(hook.upper(), ())]
+    return FilterTable(chains, {"INPUT", "FORWARD"}, 0)
 
-    :param commands: input for nft, which applies it as one transaction
-    :param boot: the content of INCLUDE, from which nftables.service loads the rules at boot; empty to delete the file
+
+def _client_place(table: FilterTable, chain: str, rules: Sequence[str]) -> Place:
+    """Return the place of the rules for ports or forwarding, in `chain` or in a chain that continues it."""
+    ports = [Packets("", protocol=found[1], port=found[2]) for found in map(_PORT.search, rules) if found]
+    for index, rule in enumerate(bans.without_own(table.chains).get(chain, ())):
+        if _UFW_POLICY.match(rule.target) and any(bans.matches(rule, each) is not False for each in ports):
+            return chain, index
+    return bans.place(table.chains, chain, chain in table.dropping)
+
+
+def _peer_place(chains: FilterChains, chain: str) -> Place:
+    """Return the place above the first rule that drops or rejects anything."""
+
+    def refuses(rule: FilterRule, above: Sequence[str]) -> bool:
+        inner = () if rule.target in above or not rule.verdict else chains.get(rule.target, ())
+        return rule.verdict in bans.REFUSALS or any(refuses(r, (*above, rule.target)) for r in inner if not r.tests)
+
+    others = [rule for rule in chains.get(chain, ()) if not rule.own_id]
+    return chain, next((index for index, rule in enumerate(others) if refuses(rule, ())), len(others))
+
+
+def iptables_problems(
+    table: FilterTable, version: int, wanted: Openings, traffic: Iterable[Admission], is_ufw: bool = False
+) -> Iterator[str]:
+    """Describe the owner's rules that forbid cloudvip's: see `_bans.problems`."""
+    ours, chains = iptables_rules(wanted, version), ufw_chains(version) if is_ufw else _CHAINS
+    for kind, base in _CHAINS.items():
+        # The bans that concern a peer are those that concern a client.
+        chain = chains["ports" if kind == "peers" else kind]
+        if table.end is not None and (chain in table.chains or not is_ufw):
+            here = [each for each in traffic if each.kind == kind and each.packets[0].version == str(version)]
+            where = _client_place(table, chain, ours[kind])
+            yield from bans.problems(table.chains, base, where, base in table.dropping, here)
+
+
+def edit_iptables(text: str, version: int, wanted: Openings, is_ufw: bool = False) -> IptablesEdit:
+    """Put cloudvip's rules into the table ``filter`` of a text in the format of ``iptables-save``.
+
+    The rules for peers go above the first rule that drops or rejects anything. The others admit strangers, so they go
+    behind the bans and before the catch-all. A text without the table is returned unchanged.
+
+    :param is_ufw: whether to edit only the chains of ufw, as far as the text has them, or only the others
     """
-
-    commands: str
-    boot: str
-
-
-_COMMENT = re.compile(r"#.*")
-_TABLE = re.compile(
-    r"(?:^|;)\s*(?:(?:add|create)\s+)?table\s+(?:(ip6?|inet)\s+)?([\w./\\-]+)\s*(?=[{;]|$)", re.MULTILINE
-)
-_INCLUDED = re.compile(r"""(?:^|;)\s*include\s+["']([^"']+)["']""", re.MULTILINE)
-_HARMLESS = {"counter", "log", "drop", "reject", "jump", "goto"}
-_HEADER = {4: "ip", 6: "ip6"}
-_VERSIONS = {"ip": (4,), "ip6": (6,), "inet": (4, 6)}
+    commands: List[str] = []
+    for kind, rules in iptables_rules(wanted, version).items():
+        table, chain = parse_iptables(text), (ufw_chains(version) if is_ufw else _CHAINS)[kind]
+        if table.end is not None and (chain in table.chains or not is_ufw):
+            searched = [chain] if is_ufw else set(table.chains).difference(ufw_chains(version).values())
+            own = [rule for name in searched for rule in table.chains[name] if _kind(rule) == kind]
+            where = _peer_place(table.chains, chain) if kind == "peers" else _client_place(table, chain, rules)
+            if not _is_placed(table.chains.get(where[0], []), own, rules, where[1]):
+                text, more = _replace(text, sorted(rule.position for rule in own), rules, where)
+                commands += more
+    return IptablesEdit(text, commands)
 
 
-def tables(text: str) -> Set[Tuple[str, str]]:
-    """Return the tables that an nft file creates, by family and name."""
-    return {(family or "ip", name) for family, name in _TABLE.findall(_COMMENT.sub("", text))}
+def _kind(rule: FilterRule) -> str:
+    """Return for what cloudvip has added a rule: peers, ports or forward. Empty for the owner's rules."""
+    return rule.own_id and ("ports" if _PORT_MARK in rule.own_id else "peers" if "-p " in rule.own_id else "forward")
 
 
-def included(text: str) -> List[str]:
-    """Return the patterns of the files that an nft file includes."""
-    return [pattern for pattern in _INCLUDED.findall(_COMMENT.sub("", text)) if not pattern.startswith(INCLUDE)]
+def _is_placed(chain: Sequence[FilterRule], own: Sequence[FilterRule], rules: Sequence[str], index: int) -> bool:
+    own_ids = [_iptables_rule(rule).own_id for rule in rules]
+    if [rule.own_id for rule in own] != own_ids:
+        return False
+    others = [rule for rule in chain if not rule.own_id]
+    limit = [rule.position for rule in others[index:][:1] if _UFW_POLICY.match(rule.target) or rule.verdict]
+    is_above = all(rule in chain and [rule.position] < (limit or [rule.position + 1]) for rule in own)
+    return is_above and (all(_kind(rule) == "peers" for rule in own) or bans.is_placed(chain, own_ids, index))
 
 
-def edit_configuration(text: str, present: bool) -> str:
-    """Return the text of nftables.conf, with or without the final line that includes cloudvip's rule file."""
-    lines = [line for line in text.split("\n") if line != INCLUDE_LINE]
-    if present:
-        lines.insert(len(lines) if lines[-1] else len(lines) - 1, INCLUDE_LINE)
-    return "\n".join(lines)
-
-
-def _nftables_rules(wanted: Openings, family: str, hook: str) -> Dict[str, str]:
-    """Return the rules for peers or for forwarding, keyed by the comment that identifies each."""
-    if hook == "forward" and wanted.forward and wanted.interfaces:
-        names = "{ " + ", ".join(f'"{name}"' for name in wanted.interfaces) + " }"
-        rule = f"{'meta nfproto ipv4 ' if family == 'inet' else ''}iifname {names} oifname {names} accept"
-        # A rule's comment is too short for many interface names, so it carries their checksum.
-        return {} if family == "ip6" else {f"{MARK} routed {zlib.crc32(names.encode()):08x}": rule}
-    if hook == "forward":
-        return {MARK: "accept"} if wanted.forward else {}
-    return {
-        " ".join(filter(None, [MARK, str(peer), *service])): (
-            f"{_HEADER[peer.version]} saddr {peer} "
-            + (
-                f"meta l4proto {_NUMBERS[service.protocol]}"
-                if service.protocol in _NUMBERS
-                else f"{service.protocol} dport {service.ports}"
-            )
-            + " accept"
-        )
-        for peer in map(ip_address, wanted.peers)
-        if peer.version in _VERSIONS[family]
-        for service in wanted.services
-    }
-
-
-def _nftables_port_rules(ports: Iterable[VipPort]) -> Dict[str, str]:
-    """Return the rules that open the ports of VIPs, keyed by the comment that identifies each."""
-    found = {}
-    for port in ports:
-        header = _HEADER[ip_address(port.address).version]
-        source = port.source and f"{header} saddr {port.source} "
-        rule = f"{source}{header} daddr {port.address} {port.protocol} dport {port.ports} accept"
-        found[" ".join(filter(None, [MARK, "port", *port]))] = rule
-    return found
-
-
-def _nftables_ports(expressions: Sequence[Mapping[str, Any]]) -> Sequence[_Range]:
-    """Return the `ports` of a FilterRule."""
-    ports: Sequence[_Range] = _ALL_PORTS
-    for expression in expressions:
-        if "match" not in expression:
-            # The map of connection states decides nothing about new connections.
-            if expression.keys() - {*_HARMLESS, "return", "vmap"} or "'ct'" in str(expression.get("vmap")):
-                return ()
-            continue
-        left, right = (re.findall(r"\w+", str(expression["match"].get(side))) for side in ("left", "right"))
-        is_negated = expression["match"].get("op") == "!="
-        is_met = right == ["syn"] or not {"new", "tcp", "udp"}.isdisjoint(right)
-        if "dport" in left and not is_negated:
-            ports = _ranges(_port_list(expression["match"]["right"]))
-        elif not {"iif", "iifname", "nfproto", "dport"} & set(left) and is_met == is_negated:
-            return ()
-    return ports
-
-
-def _port_list(value: Any) -> str:
-    """Convert nft's JSON for a port, a range or a set to the syntax of iptables."""
-    if not isinstance(value, dict):
-        return str(value)
-    return (":" if "range" in value else ",").join(map(_port_list, value.get("range") or value.get("set") or ()))
-
-
-def _nftables_rule(rule: Mapping[str, Any]) -> FilterRule:
-    kinds = {kind: value for expression in rule["expr"] for kind, value in expression.items()}
-    jump = kinds.get("jump") or kinds.get("goto")
-    comment = rule.get("comment", "")
-    return FilterRule(
-        target=_REFUSE if kinds.keys() & {"drop", "reject"} else jump["target"] if jump else None,
-        conditional=bool(kinds.keys() - _HARMLESS),
-        own_id=comment if comment.split(" ")[0] == MARK else None,
-        ports=_nftables_ports(rule["expr"]),
-        leaves=bool(kinds.keys() & {"goto", "return", "vmap"}),
-    )
-
-
-def _placed_rules(
-    wanted: Openings, chain: Mapping[str, Any], chains: Mapping[str, Sequence[FilterRule]]
-) -> Tuple[Dict[str, str], Dict[str, str]]:
-    """Return cloudvip's rules for the start of a base chain, and those for its end."""
-    new = _nftables_rules(wanted, chain["family"], chain["hook"])
-    others = [rule for rule in chains.get(chain["name"], ()) if not rule.own_id]
-    if chain["hook"] == "forward":
-        return (new, {}) if any(blocks(rule, chains, False) for rule in others) else ({}, new)
-    ports = _ports_of(wanted, _VERSIONS[chain["family"]])
-    of_clients, ranges = _nftables_port_rules(ports), _ranges(",".join(port.ports for port in ports))
-    return ({**new, **of_clients}, {}) if any(closes(rule, chains, ranges) for rule in others) else (new, of_clients)
-
-
-def plan_nftables(
-    ruleset: Iterable[Mapping[str, Any]], configured: Iterable[Tuple[str, str]], wanted: Openings
-) -> NftablesPlan:
-    """Plan cloudvip's rules for every input and forward filter chain in the tables that nftables.service loads.
-
-    A separate chain would not help, because a packet that one base chain accepts can still be dropped by another. A
-    file can only add rules at the start or the end of a chain. The rules for peers go to the start. The VIPs' ports and
-    the forward rule admit strangers, so they go to the end, where earlier rules keep their effect. If one of those
-    would refuse everyone, they go to the start instead.
-
-    :param ruleset: the output of ``nft --json list ruleset``
-    """
-    objects = list(ruleset)
-    rules: Dict[Tuple[str, str], Dict[str, List[Tuple[Mapping[str, Any], FilterRule]]]] = {}
-    for rule in (entry["rule"] for entry in objects if "rule" in entry):
-        table = rules.setdefault((rule["family"], rule["table"]), {})
-        table.setdefault(rule["chain"], []).append((rule, _nftables_rule(rule)))
-    boot: List[str] = []
-    added: List[str] = []
-    kept: Set[Tuple[str, str, str]] = set()
-    known = set(configured)
-    for chain in (entry["chain"] for entry in objects if "chain" in entry):
-        where = chain["family"], chain["table"]
-        if where not in known or chain.get("type") != "filter" or chain.get("hook") not in ("input", "forward"):
-            continue
-        name = " ".join((*where, chain["name"]))
-        within = {other: [rule for _number, rule in entries] for other, entries in rules.get(where, {}).items()}
-        head, tail = _placed_rules(wanted, chain, within)
-        if not head and not tail:
-            continue
-        lines = [f'insert rule {name} {head[comment]} comment "{comment}"' for comment in reversed(list(head))]
-        lines += [f'add rule {name} {rule} comment "{comment}"' for comment, rule in tail.items()]
-        boot += [f"add table {' '.join(where)}", f"add chain {name}", *lines]
-        own_ids = [rule.own_id for rule in within.get(chain["name"], [])]
-        if own_ids[: len(head)] == list(head) and list(filter(None, own_ids)) == [*head, *tail]:
-            kept.add((*where, chain["name"]))
-        else:
-            added += lines
-    removed = [
-        f"delete rule {' '.join(where)} {chain} handle {rule['handle']}"
-        for where, entries in rules.items()
-        for chain, numbered in entries.items()
-        for rule, parsed in numbered
-        if parsed.own_id and (*where, chain) not in kept
-    ]
-    return NftablesPlan(
-        commands="".join(f"{line}\n" for line in (*removed, *added)),
-        boot="".join(f"{line}\n" for line in ("# Managed by Ansible", *boot)) if boot else "",
-    )
+def _replace(text: str, old: Sequence[int], rules: Sequence[str], where: Place) -> IptablesEdit:
+    """Delete the lines with the indexes `old`, and insert `rules`."""
+    lines, (chain, index) = text.splitlines(keepends=True), where
+    deleted = [re.sub(r".*?-A", "-D", lines[number].strip(), count=1) for number in old]
+    lines = [line for number, line in enumerate(lines) if number not in old]
+    table = parse_iptables("".join(lines))
+    present = table.chains.get(chain, [])
+    before = [*(number for number, rule in enumerate(present) if not rule.own_id), len(present)][index]
+    ends = [*(rule.position for rule in present), present[-1].position + 1 if present else table.end]
+    lines[ends[before] : ends[before]] = [f"-A {chain} {rule}\n" for rule in rules]
+    inserted = (f"-I {chain} {number} {rule}" for number, rule in enumerate(rules, before + 1))
+    return IptablesEdit("".join(lines), [*deleted, *inserted])

@@ -12,12 +12,15 @@ description:
     at boot. All other rules keep their text and place. The module recognises its own rules by their comment, which
     begins with C(cloudvip).
   - Replaces the loaded rules atomically.
-  - With iptables, the rules for peers are in C(INPUT) above the first rule that refuses anything, and those for
-    O(ports) above the first rule that would close them to all clients. In C(FORWARD), its rules are above the first
-    rule that refuses everything. Files such as C(/etc/iptables/rules.v4) get the same rules. The module reads and
-    writes only the table C(filter), and only for versions of IP that have such a file.
+  - The rules for O(ports) and O(forward) go behind the node's own rules that drop or reject some packets, and before
+    the catch-all that refuses the rest. The rules for peers go before both.
+  - Fails without a change, and names the rule, if the node's own rules drop a peer that is not admitted yet or all
+    clients of a port, or cut off one of O(interfaces), or if one of them could not keep its effect.
+  - With iptables, files such as C(/etc/iptables/rules.v4) get the same rules. The module reads and writes only the
+    table C(filter), and only for versions of IP that have such a file.
   - With nftables, its rules are in every chain that filters incoming or forwarded packets, in the tables that the
     configuration of C(nftables.service) names. A line at the end of that file includes C(/etc/cloudvip/firewall.nft).
+    Rules that have to precede a catch-all are written into the file that has it.
   - With ufw, the rules for peers are in C(/etc/ufw/before.rules), and those for O(ports) and forwarded packets are in
     C(/etc/ufw/after.rules). C(ufw status) does not list the rules of these files.
 extends_documentation_fragment: cloudvip.ha.attributes
@@ -129,17 +132,19 @@ has_ufw:
 """
 
 import glob
-import json
 import os
 import re
 import tempfile
 from functools import partial
 from pathlib import Path
-from typing import Any, Callable, Dict, List, NoReturn, Optional, Sequence, Set, Tuple
+from typing import Callable, Dict, List, NoReturn, Optional, Sequence, Tuple
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils import _bans as bans
+from ..module_utils import _nftables as nftables
 from ..module_utils import _packet_filter as rules
+from ..module_utils._admissions import admissions
 from ..module_utils._unexpected import run_module
 
 PROGRAMS = {4: "iptables", 6: "ip6tables"}
@@ -148,7 +153,9 @@ PROGRAMS = {4: "iptables", 6: "ip6tables"}
 class FirewallChanges:
     """Runs programs on this node, collects the planned firewall changes, and applies them."""
 
-    def __init__(self, module: AnsibleModule) -> None:
+    def __init__(self, module: AnsibleModule, wanted: rules.Openings) -> None:
+        """Raises ValueError if an opening is invalid."""
+        self.wanted, self.traffic = wanted, admissions(module, wanted)
         self.diff: List[Dict[str, str]] = []
         self._module = module
         self._steps: List[Callable[[], object]] = []
@@ -211,9 +218,12 @@ def read_loaded(changes: FirewallChanges, version: int) -> str:
     return changes.run(program, "-t", "filter") if changes.has(program) else ""
 
 
-def plan_loaded(changes: FirewallChanges, version: int, loaded: str, ours: Dict[str, List[str]]) -> None:
+def plan_loaded(changes: FirewallChanges, version: int, is_ufw: bool) -> None:
     """Plan the iptables-restore call that puts cloudvip's rules into the loaded ruleset."""
-    program, now = PROGRAMS[version], rules.edit_iptables(loaded, ours)
+    program, loaded = PROGRAMS[version], read_loaded(changes, version)
+    table = rules.parse_iptables(loaded, program)
+    bans.refuse(rules.iptables_problems(table, version, changes.wanted, changes.traffic, is_ufw))
+    now = rules.edit_iptables(loaded, version, changes.wanted, is_ufw)
     if now.commands:
         names = {"before_header": f"{program}-save", "after_header": f"{program}-save"}
         lines = "".join(f"{line}\n" for line in ("*filter", *now.commands, "COMMIT"))
@@ -221,100 +231,107 @@ def plan_loaded(changes: FirewallChanges, version: int, loaded: str, ours: Dict[
         changes.change({**names, "before": loaded, "after": now.text}, step)
 
 
-def plan_iptables(changes: FirewallChanges, files: Sequence[Tuple[int, str]], wanted: rules.Openings) -> None:
-    """Plan the changes to the loaded iptables rules, and to the files that restore them at boot."""
+def plan_iptables(changes: FirewallChanges, files: Sequence[Tuple[int, str]]) -> None:
+    """Plan the changes to the files that restore the iptables rules at boot, and to the loaded rules."""
     for version in dict(files):
-        ours = rules.iptables_rules(wanted, version)
         installed = changes.has(f"{PROGRAMS[version]}-restore")
-        plan_loaded(changes, version, read_loaded(changes, version), ours)
         for path in (Path(name) for file_version, name in files if file_version == version):
             saved = read(path)
-            boot = rules.edit_iptables(saved, ours).text
+            table = rules.parse_iptables(saved, str(path))
+            bans.refuse(rules.iptables_problems(table, version, changes.wanted, changes.traffic))
+            boot = rules.edit_iptables(saved, version, changes.wanted).text
             test = partial(changes.run, f"{PROGRAMS[version]}-restore", "--wait", "--test", stdin=boot)
             changes.replace(path, saved, boot, *([test] if installed else []))
+        plan_loaded(changes, version, is_ufw=False)
 
 
-def plan_ufw(changes: FirewallChanges, wanted: rules.Openings) -> None:
+def plan_ufw(changes: FirewallChanges) -> None:
     """Plan the changes to ufw's files and loaded chains. Avoids `ufw reload`, which would change other rules too."""
-    files = [(version, Path(name)) for version, name in rules.UFW_FILES if os.path.exists(name)]
+    files = [(version, name) for version, name in rules.UFW_FILES if os.path.exists(name)]
     for version in dict(files):
-        loaded = read_loaded(changes, version)
-        plan_loaded(changes, version, loaded, rules.ufw_rules(wanted, version, loaded))
-    for version, path in files:
-        saved = read(path)
-        changes.replace(path, saved, rules.edit_iptables(saved, rules.ufw_rules(wanted, version, saved)).text)
+        texts = {name: read(Path(name)) for file_version, name in files if file_version == version}
+        user = rules.UFW_USER_FILES[version]
+        table = rules.ufw_table(version, {**texts, user: read(Path(user))})
+        bans.refuse(rules.iptables_problems(table, version, changes.wanted, changes.traffic, is_ufw=True))
+        for name, saved in texts.items():
+            changes.replace(Path(name), saved, rules.edit_iptables(saved, version, changes.wanted, is_ufw=True).text)
+        plan_loaded(changes, version, is_ufw=True)
 
 
-def read_ruleset(changes: FirewallChanges) -> List[Dict[str, Any]]:
-    """Return the nftables ruleset as JSON objects, without cloudvip's router tables.
+def read_included(pattern: str) -> Dict[str, str]:
+    """Return the text of each file that an include of nftables names. Raises OSError."""
+    names = sorted(glob.glob(os.path.join("/etc", pattern)))
+    return {
+        name if name == nftables.INCLUDE else os.path.realpath(name): read(Path(name))
+        for name in filter(os.path.isfile, names)
+    }
+
+
+def read_ruleset(changes: FirewallChanges, saved: nftables.NftRuleset) -> nftables.NftRuleset:
+    """Return the loaded tables that the configuration defines, or that have rules of cloudvip.
 
     Named sets come without their elements. nft 1.0 fetches those all the same, unless it lists the whole ruleset.
     """
-    text = changes.run("nft", "--terse", "list", "ruleset")
-    tables = [each for each in re.findall(r"(?m)^table (\S+) (\S+)", text) if not each[1].startswith(rules.MARK)]
-    # Before 1.1, nft may print invalid JSON for a table with exactly one flag, such as `owner`.
-    parts = [("table", *table) for table in tables] if re.search(r"(?m)^\tflags \w+$", text) else [("ruleset",)]
-    return [
-        entry
-        for part in parts
-        for entry in json.loads(changes.run("nft", "--terse", "--json", "list", *part))["nftables"]
-        if any((body.get("family"), body.get("table")) in tables for body in entry.values())
-    ]
+    listed = changes.run("nft", "--handle", "--terse", "list", "ruleset") if changes.has("nft") else ""
+    text = "".join(
+        table
+        for table, family, name in re.findall(r"(?ms)^(table (\S+) (\S+) .*?^}\n)", listed)
+        if (family, name) in saved.tables or f'accept comment "{rules.MARK}' in table
+    )
+    loaded = nftables.NftRuleset(read_included).parse("", text)
+    loaded.hooks = {chain: hook for chain, hook in loaded.hooks.items() if chain[0] in saved.tables}
+    return loaded
 
 
-def plan_nftables(changes: FirewallChanges, configuration: Path, wanted: rules.Openings) -> None:
-    """Plan the changes to the loaded nftables rules, to cloudvip's rule file, and to the include in nftables.conf."""
-    tables: Set[Tuple[str, str]] = set()
-    texts: Dict[Path, str] = {}
-    files = [configuration]
-    while files:
-        path = files.pop()
-        if path not in texts:
-            texts[path] = read(path)
-            tables |= rules.tables(texts[path])
-            patterns = [os.path.join("/etc", pattern) for pattern in rules.included(texts[path])]
-            files += [Path(name) for pattern in patterns for name in glob.glob(pattern)]
-    plan = rules.plan_nftables(read_ruleset(changes) if changes.has("nft") else [], tables, wanted)
-    if plan.commands:
-        changes.change({"prepared": plan.commands}, partial(changes.run, "nft", "--file", "-", stdin=plan.commands))
-    ours, text = Path(rules.INCLUDE), texts[configuration]
-    changes.replace(ours, read(ours), plan.boot)
-    changes.replace(configuration, text, rules.edit_configuration(text, bool(plan.boot)))
+def plan_nftables(changes: FirewallChanges, configuration: str) -> None:
+    """Plan the changes to the loaded nftables rules, to the configuration's files, and to cloudvip's rule file."""
+    saved = nftables.NftRuleset(read_included).parse(configuration, read(Path(configuration)))
+    loaded = read_ruleset(changes, saved)
+    # The configuration may declare a chain in a way that the parser does not know.
+    for (table, chain), hook in loaded.hooks.items():
+        saved.hooks.setdefault((table, chain), hook)
+    texts = nftables.files(saved, nftables.groups(saved, changes.wanted, changes.traffic))
+    commands = nftables.commands(loaded, nftables.groups(loaded, changes.wanted, changes.traffic))
+    if commands:
+        changes.change({"prepared": commands}, partial(changes.run, "nft", "--file", "-", stdin=commands))
+    texts[configuration] = nftables.edit_configuration(texts[configuration], bool(texts[nftables.INCLUDE]))
+    for path, text in texts.items():
+        changes.replace(Path(path), read(Path(path)), text)
 
 
-def plan(changes: FirewallChanges, provider: str, wanted: Optional[rules.Openings]) -> str:
-    """Plan all changes, and return the program that loads the node's rules. Raises OSError.
+def plan(changes: FirewallChanges, provider: Optional[str]) -> str:
+    """Plan all changes, and return the program that loads the node's rules. Raises OSError and ValueError.
 
-    :param wanted: the desired openings, or None to remove all of cloudvip's rules
+    :param provider: None to remove all of cloudvip's rules
     """
     show = ("show", "--property=Id,ActiveState,UnitFileState,ExecStart")
     units = rules.units(changes.run("systemctl", *show, rules.FIREWALLD, *rules.SAVED, rules.NFTABLES))
     files = [(version, name) for version, name in rules.saved_rule_files(units) if os.path.exists(name)]
-    if wanted is None:
+    if provider is None:
         # Look everywhere: the node may have used another firewall when the module added its rules.
         every = [file for saved in rules.SAVED.values() for file in saved.items() if os.path.exists(file[1])]
-        plan_iptables(changes, every, rules.Openings())
-        plan_nftables(changes, Path(rules.configuration(units) or rules.CONFIGURATION), rules.Openings())
-        plan_ufw(changes, rules.Openings())
+        plan_iptables(changes, every)
+        plan_nftables(changes, rules.configuration(units) or nftables.CONFIGURATION)
+        plan_ufw(changes)
         return rules.detect(units, files)
     if provider == "ufw" and not os.path.exists(rules.UFW_SETTINGS):
         changes.fail(f"provider ufw: expected it to be installed, but there is no {rules.UFW_SETTINGS}")
     # Users enable ufw in addition to their image's firewall, and a packet then has to pass both.
     has_ufw = provider == "ufw" or (provider == "auto" and rules.is_ufw_enabled(read(Path(rules.UFW_SETTINGS))))
     if has_ufw:
-        plan_ufw(changes, wanted)
+        plan_ufw(changes)
     if provider == "auto":
         provider = rules.detect(units, files)
     if provider == "iptables":
         if not files:
             names = ", ".join(name for saved in rules.SAVED.values() for name in saved.values())
             changes.fail(f"provider iptables: expected a service that has loaded one of the files {names}")
-        plan_iptables(changes, files, wanted)
+        plan_iptables(changes, files)
     if provider == "nftables":
         configuration = rules.configuration(units)
         if configuration is None or not rules.active(units, rules.NFTABLES):
             changes.fail(f"provider nftables: expected {rules.NFTABLES} to have loaded its rules, but it is not active")
-        plan_nftables(changes, Path(configuration), wanted)
+        plan_nftables(changes, configuration)
     return "ufw" if has_ufw and provider == "none" else provider
 
 
@@ -348,22 +365,19 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    changes, wanted = FirewallChanges(module), None
-    if module.params["state"] == "present":
-        services = [rules.OpenPort(**service) for service in module.params["services"]]
-        wanted = rules.Openings(module.params["peers"], services, module.params["forward"], module.params["interfaces"])
-        wanted = wanted._replace(ports=[rules.VipPort(**port) for port in module.params["ports"]])
+    is_present = module.params["state"] == "present"
     try:
-        provider = plan(changes, module.params["provider"], wanted)
+        changes = FirewallChanges(module, rules.openings(module.params) if is_present else rules.Openings())
+        provider = plan(changes, module.params["provider"] if is_present else None)
         # Debian keeps ufw.conf when the packages are removed, so ignore the file if iptables is gone.
         settings = read(Path(rules.UFW_SETTINGS)) if changes.has("iptables") else ""
         has_ufw = rules.is_ufw_enabled(settings) or (bool(settings) and provider in ("ufw", "none"))
         if not module.check_mode:
             changes.apply()
     except OSError as error:
-        changes.fail(f"{error.filename}: {error.strerror}")
+        module.fail_json(msg=f"{error.filename}: {error.strerror}")
     except ValueError as error:
-        changes.fail(str(error))
+        module.fail_json(msg=str(error))
     module.exit_json(changed=bool(changes.diff), provider=provider, has_ufw=has_ufw, diff=changes.diff)
 
 

@@ -38,7 +38,9 @@ MARKS = {
     },
     "firewall": {
         "/etc/firewalld/policies/cloudvip-peers.xml": "<short>cloudvip-peers</short>",
+        "/etc/firewalld/policies/cloudvip-fw-bans.xml": "<short>cloudvip-fw-bans</short>",
         "/etc/firewalld/policies/cloudvip-forward.xml": "<short>cloudvip-forward</short>",
+        "/etc/firewalld/policies/cloudvip-bans.xml": "<short>cloudvip-bans</short>",
         "/etc/firewalld/policies/cloudvip-ports.xml": "<short>cloudvip-ports</short>",
     },
     "vip_agent": {

@@ -6,16 +6,24 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from contextlib import suppress
 from typing import Any
 
+from ...module_utils._firewalld_bans import LAST
+from .._agent.site import site
 from .._base.action import Action
 from .._base.problems import RefusalError
+from .._base.types import Model
 from .._base.values import switch
 from .._engines import ENGINES
 from . import firewall_opening
 from .role import Result, RolePlanner
 
 _FIREWALLD = "firewalld.service"
+# What the module firewalld_policies reports of a newly installed firewalld.
+_NEW_FIREWALLD = {"closed_zones": [], "ban_zones": ["block", "drop"], "priority": LAST}
+# The keys of a node's stored `site` on which its firewall rules depend.
+_OPENED_BY = ("program", "engine", "addresses", "ports", "router", "forwarding", "interfaces")
 _CYCLE = (
     "firewall_provider = firewalld: expected a node that can boot with firewalld. Here, cloud-init needs the network "
     "before firewalld can start, and firewalld has to start before the network, so systemd would skip a service at "
@@ -33,7 +41,11 @@ class FirewallPlanner(RolePlanner):
         """Return the node's firewall provider, and the incoming and forwarded traffic to allow."""
         # In check mode, plan the final state, in which the old configuration's ports are closed.
         is_final = self.task.check_mode or self.internal("is_closing")
-        return self._plan(keep_open=bool(switch(self.input("keep_open"))) and not is_final)
+        if switch(self.input("keep_open")) and not is_final:
+            # The owner may have banned a former peer or port, which must not prevent its removal.
+            with suppress(RefusalError):
+                return self._plan(keep_open=True)
+        return self.final_plan()
 
     def final_plan(self) -> dict[str, Any]:
         """Return the final plan, in which the ports that only the previous configuration needed are closed."""
@@ -44,22 +56,19 @@ class FirewallPlanner(RolePlanner):
         if provider == "firewalld" and not plan["firewalld_runs"]:
             self._refuse_ordering_cycle()
         routed = [] if plan["forwards_all"] else plan["interfaces"]
-        plan |= {"closed_zones": [], "routed": routed}
-        if plan["firewalld_runs"] and provider in ("auto", "firewalld") and routed:
-            plan["closed_zones"] = self._predict("firewalld_policies", policies={}, interfaces=routed)["closed_zones"]
+        admitted = {key: plan[key] for key in ("peers", "services", "ports")}
+        admitted |= {"forward": plan["router"], "interfaces": routed}
+        plan |= {**_NEW_FIREWALLD, "routed": routed, "admitted": admitted}
+        if plan["firewalld_runs"] and provider in ("auto", "firewalld"):
+            found = self._predict("firewalld_policies", policies={}, interfaces=plan["interfaces"], openings=admitted)
+            plan |= {key: found[key] for key in _NEW_FIREWALLD if routed or key != "closed_zones"}
         if provider == "firewalld" and routed and not (plan["firewalld_runs"] or task.check_mode):
             # Allow all forwarding, so that starting firewalld does not cut off the traffic that the node forwards now.
             # The role plans again once firewalld runs and its zones are known.
             plan["forwards_all"] = True
         if provider in ("firewalld", "none"):
             return {**plan, "provider": provider, "has_ufw": False, "lacks_rules": False}
-        rules = {
-            "peers": plan["peers"],
-            "services": plan["services"],
-            "forward": plan["router"],
-            "ports": plan["ports"],
-        }
-        found = self._predict("packet_filter", provider=provider, interfaces=routed, **rules)
+        found = self._predict("packet_filter", provider=provider, **admitted)
         has_ufw = provider in ("auto", "ufw") and found["has_ufw"]
         return {**plan, "provider": found["provider"], "has_ufw": has_ufw, "lacks_rules": found["changed"]}
 
@@ -82,8 +91,7 @@ class FirewallPlanner(RolePlanner):
         kept = active if keep_open else None
         plan = firewall_opening.plan(self.model, task.node, states, bool(switch(self.input("pcs"))), kept)
         plan["former_interfaces"] = firewall_opening.former_interfaces(active, plan["interfaces"], fact)
-        priority = firewall_opening.ports_priority(task.variables["ansible_facts"])
-        return {**plan, "ports_priority": priority, "firewalld_runs": states[_FIREWALLD] == "active"}
+        return {**plan, "firewalld_runs": states[_FIREWALLD] == "active"}
 
     def other_work(self) -> Iterator[str]:
         """Yield a reason to run the role if the active firewall rules or firewalld policies differ from the plan."""
@@ -91,7 +99,7 @@ class FirewallPlanner(RolePlanner):
             yield "the firewall has other rules"
         elif self.planned["provider"] == "firewalld":
             arguments = {"policies": self.internal("policies"), "interfaces": self.planned["interfaces"]}
-            if self._predict("firewalld_policies", **arguments)["changed"]:
+            if self._predict("firewalld_policies", openings=self.planned["admitted"], **arguments)["changed"]:
                 yield "firewalld has other policies"
 
     def _predict(self, module: str, **options: Any) -> dict[str, Any]:
@@ -106,6 +114,14 @@ class FirewallPlanner(RolePlanner):
         if len(states.split()) != len(units):
             raise RefusalError(f"systemctl did not report the state of the engines: {answer['stderr']}")
         return dict(zip(units, states.split(), strict=True)), stored
+
+
+def refuse_conflicting_rules(task: Action, model: Model) -> None:
+    """Refuse new openings that the owner's rules forbid, before the cloud is changed. The survey checks the rest."""
+    stored, wanted = task.variables["ansible_facts"]["cloudvip_vnic"].get("site") or {}, site(model, task.node)
+    if any(stored.get(key) != wanted.get(key) for key in _OPENED_BY):
+        task.load_role(FirewallPlanner.name)
+        FirewallPlanner(task).final_plan()
 
 
 def plan_firewall(task: Action) -> Result:

@@ -92,16 +92,6 @@ def former_interfaces(active: Opening, routed: Sequence[str], fact: Mapping[str,
     return [name for name in active.interfaces if name in own and name not in routed]
 
 
-def ports_priority(facts: Mapping[str, Any]) -> int:
-    """Return the priority of firewalld's policy for the VIPs' ports: after the zones' rules, where that is possible.
-
-    In firewalld 0.9, a zone with the target DROP or REJECT lets no packet reach a later policy. The platform decides,
-    because the role writes the policy before it installs firewalld.
-    """
-    platform = facts.get("os_family"), str(facts.get("distribution_major_version"))
-    return -100 if platform in (("RedHat", "8"), ("Debian", "11")) else 100
-
-
 def active_opening(stored: str, fact: Mapping[str, Any], node: str) -> Opening:
     """Return the `Opening` that a node's firewall has now.
 

@@ -20,6 +20,7 @@ from .._clouds import cloud_of
 from .._engines import engine_named, engine_of
 from .._engines.record import EngineRecord
 from .._inventory.inputs import facts_of, refuse
+from .._roles.firewall import refuse_conflicting_rules
 from .new_address import units_to_stop
 from .regrouping import forced_moves
 
@@ -129,6 +130,7 @@ def check_model_on_node(task: Action, *, model: Model, probes_neighbours: bool) 
 
     :param probes_neighbours: whether to probe the network, and refuse VIPs that a device outside the model already uses
     """
+    refuse_conflicting_rules(task, model)
     task.load_role("vip_agent")
     _foreign_engine(task, model)
     _hooks(task, model)

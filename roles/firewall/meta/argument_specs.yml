@@ -4,7 +4,7 @@ argument_specs:
     short_description: Open the cluster's ports to its nodes, and the VIPs' ports to their clients
     description:
       - Opens the ports of the cluster's engine. While the other engine still runs on the node, its ports stay open too.
-      - Opens the C(ports) of each VIP on all nodes, only at the VIP's address and only for the networks in C(from).
+      - Opens the C(ports) of each VIP on all nodes, at the VIP's address and for the networks in C(from). Your bans keep their effect.
       - On routers, the firewall also allows the forwarded traffic that C(cloudvip_forwarding) selects.
     author: The cloudvip authors
     version_added: "0.1.0"

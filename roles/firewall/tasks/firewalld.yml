@@ -44,10 +44,10 @@
     loop_var: __firewall_unit
   when: not (ansible_check_mode and __firewall_installed is changed)
 
-- name: Firewalld | Add a router's zones to the policies, now that firewalld is running and can report them
-  when: firewall_model.router and not ansible_check_mode
+- name: Firewalld | Add the zones to the policies, now that firewalld is running and can report them
+  when: not __firewall_plan.firewalld_runs and not ansible_check_mode
   block:
-    - name: Firewalld | Read the zones of the routed interfaces
+    - name: Firewalld | Read the zones
       ansible.builtin.include_tasks: plan.yml
 
     - name: Firewalld | Write the policies with the zones

@@ -33,13 +33,6 @@
   cloudvip.ha.firewalld_policies:
     policies: "{{ __firewall_policies }}"
     interfaces: "{{ __firewall_plan.interfaces }}"
+    openings: "{{ __firewall_plan.admitted }}"
     former_interfaces: "{{ __firewall_plan.former_interfaces }}"
   when: __firewall_has_firewalld and (__firewall_plan.firewalld_runs or not ansible_check_mode)
-  register: __firewall_loaded
-
-- name: Say that the bans of firewalld's zones do not hold at the new ports yet
-  ansible.builtin.debug:
-    msg: >-
-      Notice: until firewalld is reloaded or the node reboots, the VIPs' ports are opened before the zones' rich rules. So a client that
-      you or fail2ban have banned there reaches those ports. To end that, at a suitable time: firewall-cmd --reload
-  when: __firewall_loaded.ports_before_zones | default(false)

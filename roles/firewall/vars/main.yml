@@ -4,7 +4,9 @@
 # These policy files are written only on a node with firewalld.
 __firewall_files:
   - {src: cloudvip-peers.xml.j2, dest: /etc/firewalld/policies/cloudvip-peers.xml, when: "{{ __firewall_has_firewalld }}"}
+  - {src: cloudvip-fw-bans.xml.j2, dest: /etc/firewalld/policies/cloudvip-fw-bans.xml, when: "{{ __firewall_has_firewalld }}"}
   - {src: cloudvip-forward.xml.j2, dest: /etc/firewalld/policies/cloudvip-forward.xml, when: "{{ __firewall_has_firewalld }}"}
+  - {src: cloudvip-bans.xml.j2, dest: /etc/firewalld/policies/cloudvip-bans.xml, when: "{{ __firewall_has_firewalld }}"}
   - {src: cloudvip-ports.xml.j2, dest: /etc/firewalld/policies/cloudvip-ports.xml, when: "{{ __firewall_has_firewalld }}"}
 
 # The provider `auto` uses firewalld only if it is running already, so its package and service are left alone.
@@ -26,7 +28,9 @@ __firewall_has_ufw: "{{ __firewall_plan.has_ufw }}"
 
 __firewall_policies:
   cloudvip-peers: "{{ lookup('cloudvip.ha.template', 'cloudvip-peers.xml.j2') }}"
+  cloudvip-fw-bans: "{{ lookup('cloudvip.ha.template', 'cloudvip-fw-bans.xml.j2') }}"
   cloudvip-forward: "{{ lookup('cloudvip.ha.template', 'cloudvip-forward.xml.j2') }}"
+  cloudvip-bans: "{{ lookup('cloudvip.ha.template', 'cloudvip-bans.xml.j2') }}"
   cloudvip-ports: "{{ lookup('cloudvip.ha.template', 'cloudvip-ports.xml.j2') }}"
 
 # The state that drift detection compares with the node: see Declaration in plugins/plugin_utils/_roles/role.py.

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The fixture `host`: a node with each kind of firewall."""
+"""The fixtures `host`, a node with each kind of firewall, and `release`."""
 
 from __future__ import annotations
 
@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 from tests.integration.roles.firewall.hosts import Host
+from tests.lab.support.inventories import unpack
 
 
 @pytest.fixture(params=["iptables", "nftables", "ufw"])
@@ -17,3 +18,11 @@ def host(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[Host]:
     provider, _, program = request.param.partition("-")
     with Host(tmp_path, provider, program or "nft").make() as found:
         yield found
+
+
+@pytest.fixture(scope="session")
+def release(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """The files of 0.8.0, which put its rules before some bans."""
+    directory = tmp_path_factory.mktemp("release")
+    unpack("3bb9b85a", directory)
+    return directory

@@ -11,7 +11,7 @@ import socket
 import subprocess
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
-from itertools import count
+from itertools import count, cycle
 from pathlib import Path
 from typing import Any
 
@@ -21,8 +21,8 @@ from tests.unit.interpreter import ENVIRONMENT, ROOT, interpreter
 
 MODULE = """
 import io, sys
-sys.path.insert(0, "")
-from ansible_collections.cloudvip.ha.plugins.modules import {name}
+sys.path.insert(0, {path!r})
+from {package}.modules import {name}
 sys.stdin = io.TextIOWrapper(io.BytesIO({arguments}))
 {name}.main()
 """
@@ -191,12 +191,15 @@ class Host:
         self._sockets: dict[tuple[int, str], socket.socket] = {}
         self._hidden: list[str] = []
         self.environment: dict[str, str] = {}
+        # Further arguments of `mount`, for each program that runs on the node.
+        self.mounts: list[str] = []
+        self.source_ports = cycle(range(10000, 32000))
         self._files(program)
 
     def _files(self, program: str) -> None:
         for directory in (self._bin, self.etc / "iptables", self.etc / "nftables.d", self.etc / "firewalld/policies"):
             directory.mkdir(parents=True)
-        for name in ("alternatives", "group", "ld.so.cache", "nsswitch.conf", "passwd", "protocols"):
+        for name in ("alternatives", "group", "ld.so.cache", "nsswitch.conf", "passwd", "protocols", "services"):
             source = Path("/etc", name)
             if source.is_dir():
                 shutil.copytree(source, self.etc / name, symlinks=True)
@@ -324,24 +327,30 @@ class Host:
         """Make these programs of this machine unusable on the node."""
         self._hidden += programs
 
-    def run(self, *argv: str, stdin: str = "", check: bool = True) -> str:
-        """Run a program on the node, with the node's /etc, and return its standard output."""
+    def command(self, *argv: str) -> dict[str, Any]:
+        """Return the arguments with which `subprocess` runs a program on the node, with the node's /etc."""
         # Mounting /dev/null over a program hides it, because a device cannot be executed.
-        mounts = [(self.etc, "/etc"), *(("/dev/null", os.path.realpath(program)) for program in self._hidden)]
-        mount = " && ".join(f"mount --bind {source} {target}" for source, target in mounts)
-        done = subprocess.run(
-            [
+        binds = [(self.etc, "/etc"), *(("/dev/null", os.path.realpath(program)) for program in self._hidden)]
+        mounts = [*self.mounts, *(f"--bind {source} {target}" for source, target in binds)]
+        return {
+            "args": [
                 *("nsenter", f"--net=/run/netns/{self.name}-{NODE}"),
                 *("unshare", "--mount", "--propagation", "private"),
-                *("sh", "-c", f'{mount} && exec "$@"', "sh", *argv),
+                *("sh", "-c", "".join(f"mount {each} && " for each in mounts) + 'exec "$@"', "sh", *argv),
             ],
-            env={**ENVIRONMENT, **self.environment, "PATH": f"{self._bin}:/usr/sbin:/usr/bin:/sbin:/bin"},
+            "env": {**ENVIRONMENT, **self.environment, "PATH": f"{self._bin}:/usr/sbin:/usr/bin:/sbin:/bin"},
+            "cwd": ROOT / "collections",
+        }
+
+    def run(self, *argv: str, stdin: str = "", check: bool = True) -> str:
+        """Run a program on the node, and return its standard output."""
+        done = subprocess.run(
+            **self.command(*argv),
             input=stdin,
             capture_output=True,
             text=True,
             timeout=120,
             check=False,
-            cwd=ROOT / "collections",
         )
         assert not check or done.returncode == 0, done.stdout + done.stderr
         return done.stdout
@@ -377,20 +386,30 @@ class Host:
         wanted = {"peers": PEERS, "services": [COROSYNC, VRRP], "forward": True, **options}
         return self.module("packet_filter", check=check, **wanted)
 
-    def module(self, name: str, *, check: bool = False, **options: Any) -> dict[str, Any]:
-        """Run a module on the node, and return its result."""
+    def open(self, openings: dict[str, Any], release: Path | None = None) -> dict[str, Any]:
+        """Open the firewall for exactly these options of the module packet_filter, and return the result."""
+        return self.module("packet_filter", release=release, **openings)
+
+    def close(self) -> dict[str, Any]:
+        """Undo `open`, and return the result."""
+        return self.module("packet_filter", state="absent")
+
+    def module(self, name: str, *, check: bool = False, release: Path | None = None, **options: Any) -> dict[str, Any]:
+        """Run a module on the node, and return its result. `release` is a directory with another version's plugins."""
         arguments = json.dumps({"ANSIBLE_MODULE_ARGS": {**options, "_ansible_check_mode": check}}).encode()
-        said = self.run(str(interpreter()), stdin=MODULE.format(name=name, arguments=arguments), check=False)
+        package = "plugins" if release else "ansible_collections.cloudvip.ha.plugins"
+        program = MODULE.format(path=str(release or ""), package=package, name=name, arguments=arguments)
+        said = self.run(str(interpreter()), stdin=program, check=False)
         answer: dict[str, Any] = json.loads(said)
         return answer
 
     def play(
-        self, *plays: str, engines: str = "", check: bool = False, good: bool = True, **variables: Any
+        self, *plays: str, engines: str = "", check: bool = False, good: bool | None = True, **variables: Any
     ) -> tuple[list[int], str]:
         """Run task files of the role, and return each play's number of changes, and the output.
 
         :param plays: the names of task files, with a space between those of one play
-        :param good: whether the run has to succeed
+        :param good: whether the run has to succeed; None if it may succeed or fail
         :param engines: the engines' states that systemctl reports, in order; after these, it reports `inactive`
         """
         answers = [*engines.split(), *["inactive"] * 8]
@@ -412,8 +431,8 @@ class Host:
         playbook = [{"hosts": "all", "gather_facts": False, "tasks": entries} for entries in tasks]
         arguments = ("--connection=local", *(("--check", "--diff") if check else ()))
         played = script(self.root, playbook, f"{NODE},", *arguments, **variables)
-        printed = self.run(str(interpreter()), stdin=played, check=good)
-        assert good == ("failed=0" in printed), printed
+        printed = self.run(str(interpreter()), stdin=played, check=bool(good))
+        assert good in (None, "failed=0" in printed), printed
         return [text.count("\nchanged:") for text in printed.split("PLAY [all]")[1:]], printed
 
     def send(self, who: str, what: str, version: int, text: str) -> None:

@@ -165,14 +165,15 @@ def test_no_packet_of_a_peer_is_lost_while_firewall_rules_change(host: Host) -> 
 
 
 @pytest.mark.parametrize("host", ["iptables", "nftables"], indirect=True)
-def test_the_clusters_rules_are_moved_before_a_drop_rule_that_was_inserted_above_them(host: Host) -> None:
+def test_the_clusters_rules_are_moved_before_a_catch_all_that_was_inserted_above_them(host: Host) -> None:
     host.filter()
     if host.provider == "iptables":
-        host.run("iptables", "-I", "INPUT", "-p", "udp", "-j", "DROP")
+        host.run("iptables", "-I", "INPUT", "-j", "DROP")
+        host.run("iptables", "-I", "INPUT", "-p", "tcp", "-j", "ACCEPT")
         host.run("ip6tables", "-I", "INPUT", "-j", "REJECT")
         host.run("ip6tables", "-I", "INPUT", "-p", "tcp", "-j", "ACCEPT")
     else:
-        host.run("nft", "insert", "rule", "inet", "filter", "input", "meta", "l4proto", "udp", "drop")
+        host.run("nft", "insert rule inet filter input drop; insert rule inet filter input meta l4proto tcp accept")
     rules = host.rules()
 
     assert host.filter()["changed"]

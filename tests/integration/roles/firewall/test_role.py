@@ -27,6 +27,10 @@ zones = home / "zones"
 if arguments[0] == "call":
     if arguments[-1] == "getDefaultZone":
         print('s "public"')
+    elif arguments[-1] == "getZones":
+        print('as 3 "public" "block" "drop"')
+    elif arguments[-1] in ("block", "drop"):
+        print('a{{sv}} 1 "target" s "DROP"')
     elif arguments[-1] == "getActiveZones":
         print('a{{sa{{sas}}}} 2', zones.read_text())
     elif "getZoneByName" in arguments:
@@ -40,7 +44,8 @@ if arguments[0] == "call":
         print("as", quoted([policy.name for policy in home.iterdir() if policy.name.startswith(("allow", "cloudvip"))]))
     else:
         rules = quoted((home / arguments[-1]).read_text().splitlines())
-        print('a{{sv}} 3 "ingress_zones" as 1 "ANY" "rich_rules" as', rules, '"priority" i -100')
+        ingress, priority = (["block", "drop"], 32766) if "bans" in arguments[-1] else (["ANY"], 32767)
+        print('a{{sv}} 3 "ingress_zones" as', quoted(ingress), '"rich_rules" as', rules, '"priority" i', priority)
     sys.exit()
 if "--list-all-zones" in arguments:
     print("public (default)\\n  ports: 22/tcp", "" if "--permanent" in arguments else (home / "ports").read_text())
@@ -55,7 +60,7 @@ if arguments == ["--permanent", "--get-policies"]:
 if arguments[-1].startswith("--info-policy="):
     print(arguments[-1].partition("=")[2], "(active)\\n  masquerade: no")
     sys.exit()
-if "--direct" in arguments:
+if "--direct" in arguments or arguments[0].startswith("--get-"):
     sys.exit()
 if arguments[0] == "--version":
     print("2.1.0")

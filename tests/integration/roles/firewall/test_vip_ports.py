@@ -121,7 +121,7 @@ def test_a_blocked_client_stays_blocked_and_a_closed_port_is_opened_again(host: 
         "ufw": (f"iptables -A ufw-user-input -s {stranger} -j DROP", "iptables -F ufw-after-input"),
         "nftables": (
             f"nft add rule inet filter input ip saddr {stranger} drop",
-            "nft insert rule ip extra guard tcp dport 445 drop",
+            "nft delete rule ip extra guard handle $(nft -a list table ip extra | sed -n '/440-445/s/.* //p')",
         ),
     }[host.provider]
     host.run("sh", "-c", block)

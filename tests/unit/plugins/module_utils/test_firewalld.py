@@ -98,11 +98,8 @@ def test_a_policy_that_is_not_xml_is_refused() -> None:
         firewalld.read("<policy>")
 
 
-@pytest.mark.parametrize(("is_loaded", "is_before_zones"), [(False, True), (True, False)])
-def test_a_run_learns_when_it_opens_a_port_before_the_bans_of_the_zones(is_loaded, is_before_zones):
-    rule = 'rule priority="25847" family="ipv4" source address="0.0.0.0/0" destination address="10.0.0.4" port x accept'
-    loaded = {"cloudvip-ports": [] if is_loaded else None, firewalld.FALLBACK_POLICY: []}
+def test_rules_are_added_before_any_is_removed_and_the_bans_are_first_to_come_and_last_to_go():
+    add, remove = "--add-rich-rule=x", "--remove-rich-rule=y"
+    calls = [[policy, option] for policy in ("bans", "ports") for option in (add, remove)]
 
-    commands, _unknown = firewalld.plan({"cloudvip-ports": firewalld.FirewalldPolicy([rule], True)}, loaded)
-
-    assert firewalld.adds_ports_to_fallback(commands) is is_before_zones
+    assert firewalld.in_safe_order(calls) == [["bans", add], ["ports", add], ["ports", remove], ["bans", remove]]

@@ -1,13 +1,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The position of our rules among existing iptables and nftables rules, and the detection of a node's firewall."""
+"""The position of our rules among existing iptables rules, and the detection of a node's firewall."""
 
 from __future__ import annotations
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils import _packet_filter as rules
+from ansible_collections.cloudvip.ha.plugins.module_utils._bans import Admission, Packets
 
-OURS = {"INPUT": ["-s 192.0.2.12/32 -p 112 -m comment --comment cloudvip -j ACCEPT"], "FORWARD": []}
-ROUTER = {"INPUT": [], "FORWARD": ["-m comment --comment cloudvip -j ACCEPT"]}
+PEER = rules.Openings(["192.0.2.12"], [rules.OpenPort("vrrp", None)])
+OURS = "-s 192.0.2.12/32 -p 112 -m comment --comment cloudvip -j ACCEPT"
+ROUTER = rules.Openings(forward=True)
 
 
 def table(*lines: str) -> str:
@@ -34,16 +36,16 @@ def table(*lines: str) -> str:
 def test_iptables_rules_for_cluster_traffic_are_inserted_before_the_first_drop_or_reject(
     lines: list[str], place: int
 ) -> None:
-    edit = rules.edit_iptables(table(*lines), OURS)
+    edit = rules.edit_iptables(table(*lines), 4, PEER)
 
-    assert edit.text == table(*lines[:place], f"-A INPUT {OURS['INPUT'][0]}", *lines[place:])
+    assert edit.text == table(*lines[:place], f"-A INPUT {OURS}", *lines[place:])
     before = sum("-A INPUT" in line for line in lines[:place])
-    assert edit.commands == [f"-I INPUT {before + 1} {OURS['INPUT'][0]}"]
-    assert rules.edit_iptables(edit.text, OURS) == (edit.text, [])
-    assert rules.edit_iptables(edit.text, {"INPUT": []}).text == table(*lines)
+    assert edit.commands == [f"-I INPUT {before + 1} {OURS}"]
+    assert rules.edit_iptables(edit.text, 4, PEER) == (edit.text, [])
+    assert rules.edit_iptables(edit.text, 4, rules.Openings()).text == table(*lines)
 
 
-def test_the_forward_rule_is_inserted_before_the_first_unconditional_drop_or_reject() -> None:
+def test_the_forward_rule_is_inserted_before_the_catch_all_and_its_logging() -> None:
     lines = [
         "-A FORWARD -d 198.51.100.0/24 -j DROP",
         "-A guard -j DROP",
@@ -52,14 +54,14 @@ def test_the_forward_rule_is_inserted_before_the_first_unconditional_drop_or_rej
         "-A FORWARD -j REJECT --reject-with tcp-reset",
     ]
 
-    edit = rules.edit_iptables(table(*lines), ROUTER)
+    edit = rules.edit_iptables(table(*lines), 4, ROUTER)
 
-    assert edit.text == table(*lines[:4], f"-A FORWARD {ROUTER['FORWARD'][0]}", lines[4])
+    assert edit.text == table(*lines[:3], "-A FORWARD -m comment --comment cloudvip -j ACCEPT", *lines[3:])
 
 
 @pytest.mark.parametrize("text", ["", "*nat\n-A INPUT -j DROP\nCOMMIT\n", "*filter\n-A INPUT -j DROP\n"])
 def test_no_rules_are_added_if_the_iptables_filter_table_is_not_loaded(text: str) -> None:
-    assert rules.edit_iptables(text, OURS) == (text, [])
+    assert rules.edit_iptables(text, 4, PEER) == (text, [])
 
 
 @pytest.mark.parametrize(
@@ -72,7 +74,7 @@ def test_no_rules_are_added_if_the_iptables_filter_table_is_not_loaded(text: str
 def test_our_rules_are_recognised_in_the_spellings_of_other_iptables_versions(found: str) -> None:
     text = table(f"-A INPUT {found}", "-A INPUT -j DROP")
 
-    assert rules.edit_iptables(text, OURS).commands == []
+    assert rules.edit_iptables(text, 4, PEER).commands == []
 
 
 @pytest.mark.parametrize(
@@ -84,35 +86,10 @@ def test_our_rules_are_recognised_in_the_spellings_of_other_iptables_versions(fo
     ],
 )
 def test_one_of_our_iptables_rules_that_was_edited_by_hand_is_replaced(found: str) -> None:
-    edit = rules.edit_iptables(table(f"-A INPUT {found}"), OURS)
+    edit = rules.edit_iptables(table(f"-A INPUT {found}"), 4, PEER)
 
-    assert edit.text == table(f"-A INPUT {OURS['INPUT'][0]}")
-    assert edit.commands == [f"-D INPUT {found}", f"-I INPUT 1 {OURS['INPUT'][0]}"]
-
-
-def test_tables_and_included_files_of_nftables_are_found() -> None:
-    text = """#!/usr/sbin/nft -f
-# table inet old {}; table inet older {}; include "/etc/old.nft"
-flush ruleset; include "/etc/nftables.d/*.nft"
-table inet filter { chain input { type filter hook input priority 0; } }
-  add table ip6 guard
-table plain {
-}
-define x = of_a_name_that_is_elsewhere
-table inet $x {
-}
-delete table ip gone; table ip6 short {}; table ip last;
-include "/etc/cloudvip/firewall.nft*";
-"""
-
-    assert rules.tables(text) == {
-        ("inet", "filter"),
-        ("ip6", "guard"),
-        ("ip", "plain"),
-        ("ip6", "short"),
-        ("ip", "last"),
-    }
-    assert rules.included(text) == ["/etc/nftables.d/*.nft"]
+    assert edit.text == table(f"-A INPUT {OURS}")
+    assert edit.commands == [f"-D INPUT {found}", f"-I INPUT 1 {OURS}"]
 
 
 FIREWALLD = "Id=firewalld.service\nActiveState={}\nUnitFileState=enabled\n"
@@ -154,72 +131,66 @@ def test_the_nftables_configuration_file_is_taken_from_the_units_exec_start() ->
 def test_chains_that_jump_to_each_other_are_followed_once() -> None:
     lines = ["-A one -j two", "-A two -j one", "-A INPUT -j one", "-A INPUT -j REJECT"]
 
-    assert rules.edit_iptables(table(*lines), OURS).commands == [f"-I INPUT 2 {OURS['INPUT'][0]}"]
+    assert rules.edit_iptables(table(*lines), 4, PEER).commands == [f"-I INPUT 2 {OURS}"]
 
 
 SHOP = rules.Openings(ports=[rules.VipPort("192.0.2.50", "tcp", "443", "0.0.0.0/0")])
 
 
-@pytest.mark.parametrize(
-    ("rule", "is_above"),
-    [
-        ("-j REJECT", True),
-        ("-i ens3 -p tcp -m tcp --tcp-flags FIN,SYN,RST,ACK SYN -j REJECT --reject-with tcp-reset", True),
-        ("-m state --state NEW -j DROP", True),
-        ("-p tcp -m multiport --dports 23,400:500 -j DROP", True),
-        ("! -s 10.0.0.0/8 -j DROP", True),
-        ("-j refuse", True),
-        ("-j RETURN", True),
-        ("-s 203.0.113.7/32 -j DROP", False),
-        ("-m set --match-set banned src -j DROP", False),
-        ("-p tcp -m tcp --dport 443 -m connlimit --connlimit-above 9 -j REJECT", False),
-        ("-p tcp -m tcp --dport 443 -j banned", False),
-        ("-p tcp -m tcp --dport 23 -j DROP", False),
-        ("-p tcp -m tcp ! --tcp-flags FIN,SYN,RST,ACK SYN -m state --state NEW -j DROP", False),
-        ("-p icmp -j DROP", False),
-        ("! -i lo -d 127.0.0.0/8 -j REJECT", False),
-        ("-m conntrack --ctstate INVALID -j DROP", False),
-    ],
-)
-def test_the_iptables_rule_that_opens_a_vip_port_goes_before_rules_that_close_it_and_after_blocklists(
-    rule: str, is_above: bool
-) -> None:
-    text = table("-A refuse -p tcp -j REJECT", "-A banned -s 203.0.113.7/32 -j DROP", f"-A INPUT {rule}")
-
-    (command,) = rules.edit_iptables(text, rules.iptables_rules(SHOP, 4)).commands
-
-    assert command.startswith(f"-I INPUT {1 if is_above else 2} -d 192.0.2.50/32 -p tcp")
-
-
-def match(left: object, right: object, op: str = "==") -> dict[str, object]:
-    return {"match": {"op": op, "left": left, "right": right}}
-
-
-DPORT, SADDR = ({"payload": {"protocol": p, "field": f}} for p, f in (("tcp", "dport"), ("ip", "saddr")))
-STATE, DROP = {"ct": {"key": "state"}}, {"drop": None}
+CLIENTS = Admission("ports", "the shop", [Packets("4", "", "192.0.2.50", "tcp", "443", "ens3")])
+ABOVE, BELOW, REFUSED = "above", "below", "refused"
 
 
 @pytest.mark.parametrize(
-    ("expressions", "verb"),
+    ("rule", "expected"),
     [
-        ([{"counter": None}, DROP], "insert"),
-        ([match({"meta": {"key": "l4proto"}}, "tcp"), match(STATE, "new", "in"), DROP], "insert"),
-        ([match(DPORT, {"set": [23, {"range": [400, 500]}]}), DROP], "insert"),
-        ([match(SADDR, "@office", "!="), DROP], "insert"),
-        ([{"vmap": {"key": {"meta": {"key": "iifname"}}, "data": "@zones"}}], "insert"),
-        ([match(SADDR, "@banned"), DROP], "add"),
-        ([match(DPORT, 23), DROP], "add"),
-        ([match(DPORT, 443), {"limit": {"rate": 9, "inv": True}}, DROP], "add"),
-        ([match(STATE, "invalid", "in"), DROP], "add"),
-        ([{"vmap": {"key": STATE, "data": {"set": [["invalid", DROP]]}}}], "add"),
+        ("-j REJECT", ABOVE),
+        ("-m state --state NEW -j DROP", ABOVE),
+        ("! -i lo -s 0.0.0.0/0 -j DROP", ABOVE),
+        ("-p tcp -m tcp --tcp-flags FIN,SYN,RST,ACK SYN -j REJECT --reject-with tcp-reset", ABOVE),
+        ("-j refuse", ABOVE),
+        ("-j RETURN", ABOVE),
+        ("-i ens3 -j DROP", REFUSED),
+        ("-i ens+ -j refuse", REFUSED),
+        ("-i ens3 -g banned", REFUSED),
+        ("-p tcp -m multiport --dports 23,400:500 -j DROP", REFUSED),
+        ("-p tcp --dport https -j DROP", REFUSED),
+        ("-i ens4 -j DROP", BELOW),
+        ("! -s 10.0.0.0/8 -j DROP", BELOW),
+        ("-s 203.0.113.7/32 -j DROP", BELOW),
+        ("-m set --match-set banned src -j DROP", BELOW),
+        ("-p tcp -m tcp --dport 443 -m connlimit --connlimit-above 9 -j REJECT", BELOW),
+        ("-p tcp -m tcp --dport 443 -j banned", BELOW),
+        ("-p tcp --syn -j flood", BELOW),
+        ("-j allowed", BELOW),
+        ("-j NFQUEUE --queue-num 1", BELOW),
+        ("-p tcp -m tcp --dport 23 -j DROP", BELOW),
+        ("-p tcp -m tcp ! --tcp-flags FIN,SYN,RST,ACK SYN -m state --state NEW -j DROP", BELOW),
+        ("-p icmp -j DROP", BELOW),
+        ("! -i lo -d 127.0.0.0/8 -j REJECT", BELOW),
+        ("-m conntrack --ctstate INVALID -j DROP", BELOW),
     ],
 )
-def test_a_vip_port_is_appended_to_an_nftables_chain_unless_an_existing_rule_would_block_it(
-    expressions: list[object], verb: str
-) -> None:
-    where = {"family": "inet", "table": "t"}
-    chain = {"chain": {**where, "name": "i", "type": "filter", "hook": "input"}}
+def test_a_vip_port_goes_above_a_catch_all_and_below_a_ban_unless_that_closes_it(rule: str, expected: str) -> None:
+    chains = {
+        "refuse": ["-p tcp -j REJECT", "-j REJECT"],
+        "banned": ["-s 203.0.113.7/32 -j DROP"],
+        "flood": ["-m limit --limit 9/s -j RETURN", "-j DROP"],
+        "allowed": ["-s 10.0.0.0/8 -j RETURN", "-j DROP"],
+        "INPUT": [rule],
+    }
+    text = table(":INPUT DROP [0:0]", *(f"-A {chain} {line}" for chain, lines in chains.items() for line in lines))
 
-    plan = rules.plan_nftables([chain, {"rule": {**where, "chain": "i", "expr": expressions}}], [("inet", "t")], SHOP)
+    (command,) = rules.edit_iptables(text, 4, SHOP).commands
+    problems = list(rules.iptables_problems(rules.parse_iptables(text, "/etc/rules"), 4, SHOP, [CLIENTS]))
 
-    assert plan.commands.startswith(f"{verb} rule inet t i ip daddr 192.0.2.50 tcp dport 443 accept")
+    assert command.startswith(f"-I INPUT {1 if expected == ABOVE else 2} -d 192.0.2.50/32 -p tcp")
+    assert [f"dropped by /etc/rules:14: -A INPUT {rule}" in each for each in problems] == [True] * (expected == REFUSED)
+
+
+def test_a_chain_with_bans_that_both_input_and_forward_jump_to_is_refused() -> None:
+    text = table("-A INPUT -j both", "-A FORWARD -j both", "-A both -s 203.0.113.7 -j DROP", "-A both -j REJECT")
+
+    (problem,) = rules.iptables_problems(rules.parse_iptables(text, "/etc/rules"), 4, SHOP, [CLIENTS])
+
+    assert "would lift /etc/rules:8: -A both -s 203.0.113.7 -j DROP" in problem

@@ -4,10 +4,11 @@
 from __future__ import annotations
 
 import contextlib
-from typing import Any
 
 from ansible_collections.cloudvip.ha.plugins.module_utils import _firewalld as firewalld
+from ansible_collections.cloudvip.ha.plugins.module_utils import _nftables as nftables
 from ansible_collections.cloudvip.ha.plugins.module_utils import _packet_filter as rules
+from ansible_collections.cloudvip.ha.plugins.module_utils._bans import Admission, Packets
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -16,6 +17,7 @@ from tests.unit.plugins.module_utils.test_packet_filter import table
 from tests.unit.plugins.properties.damage import damaged
 
 WANTED = rules.Openings(["192.0.2.12"], [rules.OpenPort("vrrp", None), rules.OpenPort("udp", "5405-5412")], True)
+TRAFFIC = [Admission(kind, "", [Packets("4", "192.0.2.12", "", "tcp", "85")]) for kind in ("peers", "forward")]
 CHAINS = st.sampled_from(["INPUT", "FORWARD", "guard", "inner"])
 RULE = st.builds(
     "-A {} {}-j {}".format,
@@ -28,6 +30,13 @@ NFTABLES = """flush ruleset
 include "/etc/nftables.d/*.nft"; # table ip old {
 table inet filter {
     chain input { type filter hook input priority 0; policy drop; }
+    set banned { type ipv4_addr; elements = { 203.0.113.7 } }
+    chain forward {
+        type filter hook forward priority 0
+        ip saddr @banned drop; ct state vmap { established : accept, invalid : drop }
+        tcp dport != { 22, 80-90 } jump input
+        log prefix "a; b" reject
+    }
 }
 """
 POLICY = """<policy target="CONTINUE"><egress-zone name="HOST"/>
@@ -37,49 +46,38 @@ ZONES = 'a{sa{sas}} 2 "lan" 1 "sources" 1 "10.0.0.0/8" "public" 2 "interfaces" 2
 
 @given(st.lists(RULE, max_size=8).map(lambda lines: table(*lines)) | damaged(SAVED))
 def test_adding_our_iptables_rules_is_idempotent_and_removing_them_restores_the_original(text: str) -> None:
-    ours = rules.iptables_rules(WANTED, 4)
+    edited = rules.edit_iptables(text, 4, WANTED).text
 
-    edited = rules.edit_iptables(text, ours).text
-
-    assert rules.edit_iptables(edited, ours) == (edited, [])
-    assert rules.edit_iptables(edited, rules.iptables_rules(rules.Openings(), 4)).text == text
-
-
-EXPRESSIONS = st.sampled_from([{"accept": None}, {"drop": None}, {"counter": {}}, {"match": {}}]) | st.builds(
-    lambda kind, chain: {kind: {"target": chain}}, st.sampled_from(["jump", "goto"]), CHAINS
-)
+    assert rules.edit_iptables(edited, 4, WANTED) == (edited, [])
+    assert rules.edit_iptables(edited, 4, rules.Openings()).text == text
+    list(rules.iptables_problems(rules.parse_iptables(text), 4, WANTED, TRAFFIC))
 
 
-@given(st.lists(st.tuples(CHAINS, st.lists(EXPRESSIONS, max_size=2), st.sampled_from(["", "cloudvip", "cloudvips"]))))
-def test_only_our_nftables_rules_are_deleted(listed: list[tuple[str, list[Any], str]]) -> None:
-    where = {"family": "inet", "table": "filter"}
-    ruleset = [{"chain": {**where, "name": n, "type": "filter", "hook": n.lower()}} for n in ("INPUT", "FORWARD")]
-    ruleset += [
-        {"rule": {**where, "chain": chain, "handle": handle, "expr": expressions, "comment": comment}}
-        for handle, (chain, expressions, comment) in enumerate(listed)
-    ]
+@given(damaged(NFTABLES))
+def test_adding_our_nftables_rules_is_idempotent_and_removing_them_restores_the_original(text: str) -> None:
+    def edit(text: str, wanted: rules.Openings) -> str:
+        saved = nftables.NftRuleset(lambda _pattern: {}).parse("file", text)
+        return nftables.files(saved, nftables.groups(saved, wanted, TRAFFIC * wanted.forward))["file"]
 
-    plan = rules.plan_nftables(ruleset, [("inet", "filter")], WANTED)
+    with contextlib.suppress(ValueError):
+        edited = edit(text, WANTED)
 
-    deleted = [int(line.split()[-1]) for line in plan.commands.splitlines() if line.startswith("delete")]
-    assert all(listed[handle][2] == "cloudvip" for handle in deleted)
-    assert plan.boot.count(" accept comment ") == 3
+        assert edit(edited, WANTED) == edited
+        assert edit(edited, rules.Openings()) == text
 
 
 @given(damaged(NFTABLES))
 def test_our_nftables_include_is_added_once_and_removing_it_restores_the_original(text: str) -> None:
-    edited = rules.edit_configuration(text, True)
+    edited = nftables.edit_configuration(text, True)
 
-    assert rules.INCLUDE_LINE in edited.split("\n")
-    assert rules.edit_configuration(edited, True) == edited
-    assert rules.edit_configuration(edited, False) == text
-    rules.tables(edited)
-    assert not any(pattern.startswith(rules.INCLUDE) for pattern in rules.included(edited))
+    assert nftables.INCLUDE_LINE in edited.split("\n")
+    assert nftables.edit_configuration(edited, True) == edited
+    assert nftables.edit_configuration(edited, False) == text
 
 
 @given(damaged(SETTINGS, ZONES, LISTED))
 def test_damaged_output_of_firewalld_is_parsed_without_a_traceback(answer: str) -> None:
-    firewalld.rules(answer)
+    firewalld.settings(answer)
     firewalld.zones(answer)
 
     assert firewalld.runtime_only(answer, answer) == []

@@ -16,7 +16,6 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles.firewall_openin
     active_opening,
     former_interfaces,
     plan,
-    ports_priority,
     rich_rules,
 )
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
@@ -45,7 +44,7 @@ def rendered(name: str, router: bool = True, engines: tuple[str, ...] = ("pacema
     text = environment.get_template(f"{name}.xml.j2").render(
         ansible_managed="managed",
         __firewall_plan=planned(engines[0], {ENGINES[name].units[0]: "active" for name in engines}, **more)
-        | {"forwards_all": router, "closed_zones": [], "ports_priority": 100},
+        | {"forwards_all": router, "closed_zones": [], "priority": 32767},
     )
     return ET.fromstring(text)
 
@@ -121,7 +120,7 @@ def test_the_firewalld_forwarding_policy_has_rules_only_on_a_router(router: bool
     assert rich_rules(ET.tostring(policy, "unicode")) == rules
     # At runtime, firewalld can change the rules of a policy, but neither its target nor its priority.
     assert policy.attrib == rendered("cloudvip-forward", not router).attrib
-    assert (policy.attrib["target"], int(policy.attrib["priority"]) < 0) == ("CONTINUE", True)
+    assert policy.attrib["target"] == "CONTINUE"
 
 
 def test_rich_rules_are_spelled_exactly_as_firewall_cmd_lists_them() -> None:
@@ -161,16 +160,6 @@ def test_a_port_of_a_vip_is_a_rich_rule_as_firewall_cmd_lists_it() -> None:
     assert rich_rules(ET.tostring(rendered("cloudvip-ports", groups=SHOP), "unicode")) == [SHOP_RULE]
 
 
-@pytest.mark.parametrize(
-    ("family", "version", "is_after"),
-    [("RedHat", "9", True), ("Debian", "22", True), ("RedHat", "8", False), ("Debian", "11", False)],
-)
-def test_the_firewalld_policy_for_vip_ports_runs_after_the_zones_except_on_older_platforms(
-    family, version, is_after
-) -> None:
-    assert (ports_priority({"os_family": family, "distribution_major_version": version}) > 0) is is_after
-
-
 def test_closing_a_vip_port_keeps_foreign_rich_rules_in_firewalld_s_allow_host_ipv6_policy() -> None:
     in_force = {"ports": None, firewalld.FALLBACK_POLICY: [SHOP_RULE.replace(' priority="25847"', ""), SHOP_RULE]}
 
@@ -185,7 +174,7 @@ def test_a_rich_rule_of_cloudvip_saved_permanently_in_firewalld_s_allow_host_ipv
       <rule family="ipv6" priority="25847"><source address="::/0"/><destination address="2001:db8::50"/>
       <port port="80-81" protocol="tcp"/><accept/></rule></policy>"""
 
-    assert firewalld.unsave(firewalld.read(saved)) == [
+    assert firewalld.unsave(firewalld.read(saved), {}) == [
         ["--permanent", "--policy=allow-host-ipv6", f"--remove-rich-rule={SHOP_RULE}"]
     ]
 
