@@ -95,6 +95,13 @@ class Admission(NamedTuple):
     text: str
     packets: Sequence[Packets]
 
+    @property
+    def admitted(self) -> List[Packets]:
+        """All that cloudvip's rules admit: a port on any interface, and forwarding back out of an interface."""
+        if self.kind == "ports":
+            return [each._replace(incoming="") for each in self.packets]
+        return [*self.packets, *(each._replace(outgoing=each.incoming) for each in self.packets if each.outgoing)]
+
 
 def state_tests(states: Iterable[str], negated: bool) -> List[PacketTest]:
     """Return the conditions for a test of the connection's state. To ask for a new connection is no condition."""
@@ -155,10 +162,10 @@ def matches(rule: FilterRule, packets: Packets) -> Optional[bool]:
     return False if False in found else None if None in found else True
 
 
-def _is_general(rule: FilterRule) -> bool:
-    """Return whether a rule is a catch-all, or only chooses the answer of one, such as a reset for TCP."""
+def _is_ban(rule: FilterRule) -> bool:
+    """Return whether a rule refuses packets, and is no catch-all, nor the choice of its answer, such as a TCP reset."""
     is_for_all = all(test == USUAL or test.field in ("protocol", "version") for test in rule.tests)
-    return not rule.tests or (rule.verdict == REJECT and is_for_all)
+    return rule.verdict in REFUSALS and bool(rule.tests) and not (rule.verdict == REJECT and is_for_all)
 
 
 def _refuses_all(chains: FilterChains, chain: str, above: Sequence[str] = ()) -> bool:
@@ -191,9 +198,8 @@ def place(chains: FilterChains, chain: str, drops: bool, above: Sequence[str] = 
     target = rules[index].target if index < len(rules) else ""
     if target and target not in above:
         inner = place(chains, target, drops, (*above, chain))
-        has_bans = inner[0] != target or any(map(_may_ban, without_own(chains).get(target, ())[: inner[1]]))
         # A rule in a chain that has several callers would admit their packets too.
-        if has_bans and sum(rule.target == target for each in chains.values() for rule in each) == 1:
+        if inner != (target, 0) and sum(rule.target == target for each in chains.values() for rule in each) == 1:
             return inner
     # The logging before a catch-all reports refused packets, so ours go before that too.
     while index and drops and _belongs_to_catch_all(rules[index - 1]):
@@ -202,11 +208,11 @@ def place(chains: FilterChains, chain: str, drops: bool, above: Sequence[str] = 
 
 
 def _belongs_to_catch_all(rule: FilterRule) -> bool:
-    return not rule.verdict or (rule.verdict == REJECT and _is_general(rule))
+    return not rule.verdict or (rule.verdict == REJECT and not _is_ban(rule))
 
 
 def _may_ban(rule: FilterRule) -> bool:
-    return rule.verdict not in ("", ACCEPT)
+    return bool(rule.target) or rule.verdict not in ("", ACCEPT)
 
 
 def is_placed(rules: Sequence[FilterRule], own_ids: Sequence[str], index: int) -> bool:
@@ -268,13 +274,14 @@ def _with_new(chains: FilterChains, where: Place) -> FilterChains:
     return {**chains, where[0]: rules}
 
 
-def ban_behind(chains: FilterChains, base: str, where: Place, packets: Packets) -> Optional[FilterRule]:
-    """Return a ban that a rule for these packets would lift at a place."""
-    is_behind = False
-    for rule in _reached(_with_new(chains, where), base, packets):
-        if is_behind and rule.verdict in REFUSALS and not _is_general(rule):
-            return rule
-        is_behind = is_behind or rule is _NEW
+def ban_behind(chains: FilterChains, base: str, where: Place, admission: Admission) -> Optional[FilterRule]:
+    """Return a ban that the rules for an admission would lift at a place."""
+    for packets in admission.admitted:
+        is_behind = False
+        for rule in _reached(_with_new(chains, where), base, packets):
+            if is_behind and _is_ban(rule):
+                return rule
+            is_behind = is_behind or rule is _NEW
     return None
 
 
@@ -301,24 +308,22 @@ def problems(
             return None
         return rule if rule and (rule.verdict in REFUSALS or (drops and rule.verdict in (RETURN, GOTO))) else None
 
-    for kind, text, every in admissions:
+    for admission in admissions:
+        kind, text, every = admission
         if kind == "peers":
             rule = _decider(before, base, every[0])
             if rule and rule.verdict == ACCEPT and rule is not _NEW:
                 continue
-            closed = rule if rule and rule.verdict in REFUSALS else None
+            closed = rule if rule and rule.verdict in REFUSALS and rule.tests else None
         else:
             # Nothing changes if the ban stands before a rule that cloudvip has added earlier.
             is_known = all(any(matches(rule, each) for rule in own) and closing(before, each) for each in every)
             closed = None if is_known or not all(closing(after, each) for each in every) else closing(after, every[0])
+        lifted = None if closed else ban_behind(chains, base, where, admission)
         if closed:
             yield f"{text} is dropped by {closed.text}\n  {_ACCEPT_IT}{_NARROW_IT * (kind == 'ports')}"
-            continue
-        for packets in every:
-            lifted = ban_behind(chains, base, where, packets)
-            if lifted:
-                yield f"admitting {text} would lift {lifted.text}\n  {move}"
-                break
+        elif lifted:
+            yield f"admitting {text} would lift {lifted.text}\n  {move}"
 
 
 def refuse(found: Iterable[str]) -> None:

@@ -132,11 +132,12 @@ def _sections(
 def _chain(layout: FirewalldLayout, admission: Admission, rank: Rank) -> Tuple[bans.FilterChains, bans.Place]:
     """Return the rules that the packets pass as one chain, and the place in it of a rule of cloudvip at `rank`."""
     ranked: List[Tuple[Rank, bool, FilterRule]] = []
-    for name in layout.ban_zones():
+    # cloudvip's own policies keep the sources of these zones from all else.
+    for name in layout.ban_zones() if admission.kind == "peers" else ():
         for source in layout.zones[name].sources:
             tests = [PacketTest("source", _address_values([source]))]
             ban = FilterRule(f"firewalld, zone {name}: source {source}", tests, bans.DROP)
-            ranked.append(((_BEFORE_ALL_RULES, 0), False, ban))
+            ranked.append(((LAST, _TARGET), False, ban))
     for priority, name, section, members in _sections(layout, admission):
         rules = [(rule, *_rich_rule(rule, layout)) for rule in section.every_rule]
         if priority and section.target in (*_CLOSED, "ACCEPT"):
@@ -169,7 +170,8 @@ def ban_behind(layout: FirewalldLayout, traffic: Iterable[Admission], kind: str,
     """Describe a ban that the rules for a kind of traffic would lift at a rank. Ignores the `ban_zones`."""
     for admission in (each for each in traffic if each.kind == kind):
         chains, where = _chain(layout, admission, rank)
-        for ban in filter(None, (bans.ban_behind(chains, "", where, packets) for packets in admission.packets)):
+        ban = bans.ban_behind(chains, "", where, admission)
+        if ban:
             return ban.text
     return None
 

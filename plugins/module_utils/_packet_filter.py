@@ -350,10 +350,10 @@ def _is_placed(chain: Sequence[FilterRule], own: Sequence[FilterRule], rules: Se
     own_ids = [_iptables_rule(rule).own_id for rule in rules]
     if [rule.own_id for rule in own] != own_ids:
         return False
-    others = [rule for rule in chain if not rule.own_id]
-    limit = [rule.position for rule in others[index:][:1] if _UFW_POLICY.match(rule.target) or rule.verdict]
-    is_above = all(rule in chain and [rule.position] < (limit or [rule.position + 1]) for rule in own)
-    return is_above and (all(_kind(rule) == "peers" for rule in own) or bans.is_placed(chain, own_ids, index))
+    if any(_kind(rule) != "peers" for rule in own):
+        return bans.is_placed(chain, own_ids, index)
+    refusing = [rule for rule in chain if not rule.own_id][index:][:1]
+    return all(rule in chain and all(rule.position < each.position for each in refusing) for rule in own)
 
 
 def _replace(text: str, old: Sequence[int], rules: Sequence[str], where: Place) -> IptablesEdit:

@@ -214,3 +214,18 @@ def test_the_role_keeps_the_bans_of_firewalld_until_and_after_a_reload_and_leave
 
     node.play("remove")
     assert (clients(node), "cloudvip" in node.rules()) == (set(), False)
+
+
+@SLOW
+@pytest.mark.parametrize("node", ["firewalld"], indirect=True)
+def test_a_node_in_the_zone_drop_is_refused_only_until_it_is_admitted(node: Host) -> None:
+    ban = ("firewall-cmd", "--zone=drop")
+    node.run(*ban, f"--add-source={CLIENT}")
+    assert f"is dropped by firewalld, zone drop: source {CLIENT}" in node.open(SERVER)["msg"]
+
+    node.run(*ban, f"--remove-source={CLIENT}")
+    node.open(SERVER)
+    node.run(*ban, f"--add-source={CLIENT}")
+
+    assert not node.open(SERVER).get("failed")
+    assert (clients(node), passing(node, [HEARTBEAT])) == ({STRANGER}, {HEARTBEAT})

@@ -65,6 +65,14 @@ def is_judged(probe: Probe, provider: str, openings: dict[str, Any]) -> bool:
     return not (provider == "firewalld" and openings["interfaces"] and probe.version == 6)
 
 
+def to_banned(host: Host) -> set[Probe]:
+    """Return the probes to the sources of firewalld's zones. Some versions apply such a zone to these too."""
+    zones = "".join(path.read_text() for path in host.etc.glob("firewalld/zones/*.xml"))
+    banned = [ip_network(source) for source in re.findall(r'"DROP">\s*<source address="(.*?)"', zones)]
+    routed = (probe for probe in PROBES if SIDES[probe.destination] != NODE)
+    return {probe for probe in routed if any(ip_address(probe.address(probe.destination)) in each for each in banned)}
+
+
 def configure(host: Host, seed: int, is_open: bool) -> None:
     """Write the owner's rules. With `is_open`, without the default policy and the catch-all."""
     if host.provider == "ufw":
@@ -124,7 +132,7 @@ def test_a_run_opens_what_the_inventory_names_and_lifts_no_ban(
         for moment in ("after the run", "after a reboot"):
             found = passing(host)
             assert (found - expected) & judged == set(), f"opened {moment}"
-            assert (expected - found) & judged == set(), f"closed {moment}"
+            assert (expected - found) & judged <= to_banned(host), f"closed {moment}"
             assert host.open(openings).get("changed") is False, moment
             if moment == "after the run":
                 host.boot()

@@ -53,7 +53,6 @@ delete table ip gone; table ip6 short {}; table ip last;
     [
         "counter packets 5 bytes 300 drop",
         "ct state new \\\n reject with icmpx type port-unreachable",
-        "jump wan",
         'iifname != "lo" drop',
         'limit rate 5/minute burst 5 packets log prefix "drop: " flags all',
         "pkttype host limit rate 5/second counter reject with icmpx type admin-prohibited\n    counter",
@@ -109,6 +108,12 @@ def test_a_rule_that_closes_the_port_to_all_clients_is_named(rule: str) -> None:
         edit(CHAIN.format(rule))
 
     assert rule in str(refusal.value)
+
+
+def test_a_vip_port_goes_into_the_chain_that_continues_the_base_chain() -> None:
+    text = CHAIN.format("jump wan")
+
+    assert edit(text)["/etc/conf"] == text.replace("accept; drop;", f"accept; {OURS}; drop;")
 
 
 def test_a_catch_all_in_a_file_that_two_chains_include_is_refused() -> None:

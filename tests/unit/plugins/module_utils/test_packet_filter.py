@@ -194,3 +194,28 @@ def test_a_chain_with_bans_that_both_input_and_forward_jump_to_is_refused() -> N
     (problem,) = rules.iptables_problems(rules.parse_iptables(text, "/etc/rules"), 4, SHOP, [CLIENTS])
 
     assert "would lift /etc/rules:8: -A both -s 203.0.113.7 -j DROP" in problem
+
+
+@pytest.mark.parametrize(
+    ("ban", "wanted", "traffic"),
+    [
+        ("-A INPUT -i ens4 -s 203.0.113.7 -j DROP", SHOP, CLIENTS),
+        ("-A FORWARD -i a -o a -j DROP", ROUTER, Admission("forward", "", [Packets("4", incoming="a", outgoing="b")])),
+    ],
+)
+def test_a_ban_behind_the_catch_all_is_refused_on_every_interface_that_our_rule_opens(ban, wanted, traffic) -> None:
+    text = table("-A INPUT -j REJECT", "-A FORWARD -j REJECT", ban)
+
+    (problem,) = rules.iptables_problems(rules.parse_iptables(text, "/etc/rules"), 4, wanted, [traffic])
+
+    assert f"would lift /etc/rules:8: {ban}" in problem
+
+
+@pytest.mark.parametrize(("rule", "is_refused"), [("-j DROP", False), ("-s 192.0.2.0/24 -j DROP", True)])
+def test_a_ufw_rule_that_denies_a_peer_is_refused_unless_it_denies_everybody(rule: str, is_refused: bool) -> None:
+    text = table(":ufw-after-input - [0:0]", f"-A ufw-user-input {rule}")
+    peer = Admission("peers", "", [Packets("4", "192.0.2.12", "192.0.2.11", "vrrp")])
+
+    problems = rules.iptables_problems(rules.ufw_table(4, {"/etc/rules": text}), 4, PEER, [peer], is_ufw=True)
+
+    assert bool(list(problems)) is is_refused
