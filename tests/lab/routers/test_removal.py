@@ -3,6 +3,7 @@
 
 import re
 
+from lab.topology import ocid
 from tests.lab.routers.story import PACEMAKER
 from tests.lab.services.story import DISK, DISK_STATE
 from tests.lab.support.inventories import extra
@@ -11,11 +12,10 @@ from tests.lab.support.recipe import on
 
 
 def hang_the_holder_of_a_disk(cluster):
-    """Freeze the holder, which its peers then fail to fence."""
+    """Freeze the holder, which the cloud then fails to switch off."""
     hung, others = cluster.holder, cluster.standbys
     wait_until("the disk", lambda: cluster.succeeds(hung, f"test -e {DISK_STATE}"))
-    for node in others:
-        cluster.fault("status", service="api", path="/instances", status=404, node=node)
+    cluster.fault("slow_power", delay_s=3600)
     cluster.control.nemesis("freeze", hung)
     wait_until("the loss", lambda: f"{hung}: UNCLEAN" in cluster.sh(others[0], "crm_mon --one-shot"), 60)
     return hung, others
@@ -42,9 +42,12 @@ def test_the_hung_holder_of_a_disk_is_removed_only_by_following_the_refusal(clus
         remedy = re.search(rf"run on (\w+): (stonith_admin --confirm {hung})", play.output)
         assert remedy, play.failure
 
+    # The user terminates the instance, so that no fencing can succeed any more.
+    for node in others:
+        cluster.fault("status", service="api", path=f"/instances/{ocid('instance', hung)}", status=404, node=node)
     cluster.control.nemesis("kill", hung)
+    assert disk_users(cluster, others) == []
     cluster.sh(*remedy.groups())
-    cluster.control.clear_faults()
     wait_until("the disk on another node", lambda: len(disk_users(cluster, others)) == 1, 60)
     cluster.run("playbooks/remove_node.yml", *extra(cloudvip_removed_node=hung))
     assert hung not in cluster.sh(others[0], "crm_node --list")

@@ -94,6 +94,17 @@ def test_removing_a_node_is_refused_if_the_others_are_too_few_unreachable_or_can
     assert problem in found
 
 
+@pytest.mark.parametrize(("gone", "problems"), [("a", 0), ("c", 1)])
+def test_a_node_may_leave_although_its_instance_is_gone_and_cannot_be_fenced(gone: str, problems: int) -> None:
+    reason = {"kind": "", "text": f"GetInstance: fencing of {gone}: 404", "remedy": "", "temporary": False}
+    status = json.loads(says(True)["stdout"]) | {"would_take_over": False, "reasons": [reason]}
+    answers = {"a": DEAD, "b": {"rc": 0, "stdout": json.dumps(status)}, "c": says()}
+
+    found = removal_plan(list(answers), "a", list(answers), {n: {"said": answers[n]} for n in answers}, "said")
+
+    assert len(found["problems"]) == problems
+
+
 def test_the_teardown_summary_lists_the_leftovers_of_each_node_including_absent_ones() -> None:
     left = {"a": ["a setting"], "b": ["/etc/x", "a setting"], "c": None, "d": []}
 
