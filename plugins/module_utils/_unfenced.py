@@ -37,5 +37,6 @@ def refusal(node: str, resources: Sequence[str], member: str) -> str:
         f"node '{node}' is to be removed or replaced: expected a node that is known to be off, but it is not fenced "
         f"and may still run {', '.join(resources)}, which would then run twice. Wait for its fencing, or switch it "
         "off yourself. Only when the cloud or its management controller shows it as off or gone (a failing SSH proves "
-        f"nothing), run on {member}: stonith_admin --confirm {node}"
+        f"nothing), run on {member}: stonith_admin --confirm {node}\n"
+        "Repeat the run when the resources have started on another node, which may take some minutes."
     )

@@ -48,6 +48,7 @@ def test_the_hung_holder_of_a_disk_is_removed_only_by_following_the_refusal(clus
     cluster.control.nemesis("kill", hung)
     assert disk_users(cluster, others) == []
     cluster.sh(*remedy.groups())
-    wait_until("the disk on another node", lambda: len(disk_users(cluster, others)) == 1, 60)
+    # Pacemaker first lets the fencing that is under way end: 150 s for each of the other nodes.
+    wait_until("the disk on another node", lambda: len(disk_users(cluster, others)) == 1, 330)
     cluster.run("playbooks/remove_node.yml", *extra(cloudvip_removed_node=hung))
     assert hung not in cluster.sh(others[0], "crm_node --list")

@@ -249,7 +249,7 @@ def _unfenced_nodes(current: Mapping[str, NodeState], addresses: Mapping[str, st
         staying = {node.name for node in _view(state) if addresses.get(node.name) == node.address}
         for node, resources in state.get("unfenced", {}).items():
             if node not in staying:
-                refusals.setdefault(node, f"{_unfenced.refusal(node, resources, member)}\nNothing was touched.")
+                refusals.setdefault(node, f"{_unfenced.refusal(node, resources, member)} Nothing was touched.")
     return refusals.values()
 
 
