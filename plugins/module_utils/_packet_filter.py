@@ -296,14 +296,15 @@ def _client_place(table: FilterTable, chain: str, rules: Sequence[str]) -> Place
 
 
 def _peer_place(chains: FilterChains, chain: str) -> Place:
-    """Return the place above the first rule that drops or rejects anything."""
+    """Return the place above the first rule that drops or rejects anything, or leaves the rest of the chain out."""
 
     def refuses(rule: FilterRule, above: Sequence[str]) -> bool:
         inner = () if rule.target in above or not rule.verdict else chains.get(rule.target, ())
         return rule.verdict in bans.REFUSALS or any(refuses(r, (*above, rule.target)) for r in inner if not r.tests)
 
     others = [rule for rule in chains.get(chain, ()) if not rule.own_id]
-    return chain, next((index for index, rule in enumerate(others) if refuses(rule, ())), len(others))
+    ends = (index for index, rule in enumerate(others) if rule.verdict in (bans.GOTO, bans.RETURN) or refuses(rule, ()))
+    return chain, next(ends, len(others))
 
 
 def iptables_problems(

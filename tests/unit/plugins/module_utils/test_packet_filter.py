@@ -24,6 +24,7 @@ def table(*lines: str) -> str:
         (["-A INPUT -j REJECT", "-A INPUT -j ACCEPT"], 0),
         (["-A INPUT -j ACCEPT", "-A FORWARD -j DROP"], 1),
         (["-A FORWARD -j DROP"], 1),
+        (["-A more -p tcp -j ACCEPT", "-A INPUT -g more"], 1),
         (["-A INPUT -i lo -j ACCEPT", "-A INPUT -m conntrack --ctstate INVALID -j DROP", "-A INPUT -j REJECT"], 1),
         (["[5:300] -A INPUT -i lo -j ACCEPT", "[0:0] -A INPUT -j REJECT"], 1),
         (['-A INPUT -m comment --comment "no -j DROP here" -j ACCEPT', "-A INPUT -j REJECT"], 1),
