@@ -16,7 +16,7 @@ from .._engines import engine_name, engine_named, engine_of, playbook_refusal
 from .._model import complete, present_vips
 from .._model.settings import MIN_NODES
 from .._reports import takeover
-from .._reports.statuses import ClusterStatuses, Status, examined_of
+from .._reports.statuses import ClusterStatuses, examined_of
 from .._reports.takeover import Occasion
 
 
@@ -136,7 +136,8 @@ def removal_plan(
     answers = {name: hostvars[name][register] for name in nodes}
     unreachable = [name for name in nodes if name not in present or answers[name].get("unreachable")]
     cluster = ClusterStatuses.of(answers, examined=examined_of(nodes, hostvars))
-    cluster = replace(cluster, statuses={name: _excused(each, node) for name, each in cluster.statuses.items()})
+    statuses = {name: takeover.without_fencing_of(status, node) for name, status in cluster.statuses.items()}
+    cluster = replace(cluster, statuses=statuses)
     others = [name for name in cluster.statuses if name != node]
     if len(nodes) <= MIN_NODES:
         problems.add(
@@ -165,17 +166,6 @@ def removal_plan(
     if (serves or is_member) and (refusal := playbook_refusal("remove_node", cluster.statuses)):
         problems.add_message(refusal)
     return {"problems": problems.messages, "answers": node not in unreachable, "serves": serves, "others": others}
-
-
-def _excused(status: Status, node: str) -> Status:
-    """Return a status without its failures to fence the leaving node, whose instance may be gone.
-
-    The preflight of the role `pacemaker` refuses the removal if a resource waits for that fencing.
-    """
-    reasons = [each for each in status.get("reasons", ()) if f"fencing of {node}:" not in each["text"]]
-    if len(reasons) == len(status.get("reasons", ())):
-        return status
-    return {**status, "reasons": reasons, "would_take_over": not reasons}
 
 
 def _takeover_problems(cluster: ClusterStatuses, node: str, others: Sequence[str]) -> list[str]:

@@ -197,6 +197,17 @@ def without_groups(status: Status, groups: Collection[str]) -> Status:
     return {**status, "groups": rest, "reasons": reasons, "would_take_over": not reasons}
 
 
+def without_fencing_of(status: Status, node: str) -> Status:
+    """Return a status without its failures to fence a leaving node, whose instance may be gone.
+
+    The preflight of the role `pacemaker` refuses the removal if a resource waits for that fencing.
+    """
+    reasons = [each for each in status.get("reasons", ()) if f"fencing of {node}:" not in each["text"]]
+    if len(reasons) == len(status.get("reasons", ())):
+        return status
+    return {**status, "reasons": reasons, "would_take_over": not reasons}
+
+
 def failures(findings: Iterable[Mapping[str, Any]], with_engine: bool) -> list[dict[str, Any]]:
     """Return the failures among the findings of ``cloudvip doctor --json``. They also name missing permissions.
 
