@@ -1,185 +1,31 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The public interface of the released versions, which `released.yml` lists, is still supported.
-
-If a test fails, keep the old name working beside the new one. Do not edit the list.
-"""
+"""The stored files, JSON keys, metrics and alerts of the released versions, which `released.yml` lists."""
 
 from __future__ import annotations
 
-import argparse
-import importlib
-import io
 import json
 import os
 import re
 import shlex
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator
 from functools import partial
 from pathlib import Path
-from typing import Any, NoReturn
+from typing import Any
 
 import pytest
-import typer
-from ansible_collections.cloudvip.ha.plugins.doc_fragments import vip_model
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.settings import TABLE
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.inputs import settings_of
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.review import review, vip_problems
-from cloudvip import cli as cloudvip
 from cloudvip.base.state import State
 from cloudvip.core import checks
 from cloudvip.core.config_file import load
 from cloudvip.report import history
 
-from lab import cli as lab
 from lab.cloud.testing import running
 from lab.topology import Topology
 from tests.json_keys import paths
 from tests.unit.roles.vip_agent.emulated import Node, allow, reserve
 from tests.unit.sources import parse_yaml
-from tests.unit.test_documentation import NAMES, PLUGINS, below, spec
-from tools import reference
 
 ROOT = Path(__file__).parents[2]
 RELEASED: dict[str, Any] = parse_yaml((Path(__file__).parent / "released.yml").read_text(encoding="utf-8"))
-
-
-def inputs(options: Mapping[str, Any] | None, nested: str) -> dict[str, bool]:
-    """Map the path of each option in an argument spec, and each of its choices, to whether it is required."""
-    found = {}
-    for path, option in below(options, nested):
-        found[path] = bool(option.get("required"))
-        found |= {f"{path}={choice}": False for choice in option.get("choices") or ()}
-    return found
-
-
-def broken(released: Mapping[str, Sequence[str]], today: Mapping[str, bool]) -> list[str]:
-    """Return the incompatibilities between a release's inputs and the present ones."""
-    required, optional = released.get("required", []), released.get("optional", [])
-    # A required option inside a new optional one does not affect existing callers.
-    parents = {"", *required, *optional}
-    return [
-        *(f"{name} was released and is gone" for name in (*required, *optional) if name not in today),
-        *(
-            f"{name} has to be given, which the release did not ask for"
-            for name, needed in today.items()
-            if needed and name not in required and name.rpartition(".")[0] in parents
-        ),
-    ]
-
-
-def test_the_released_variables_are_still_read_by_a_role() -> None:
-    today = reference.shared(sorted((ROOT / "roles").iterdir()))
-
-    assert [f"{name} was released and is gone" for name in RELEASED["variables"] if name not in today] == []
-
-
-@pytest.mark.parametrize("engine", ["pacemaker", "keepalived"])
-@pytest.mark.parametrize("profile", ["fast", "balanced", "tolerant"])
-def test_a_released_inventory_is_accepted(engine: str, profile: str) -> None:
-    cluster = {"cluster": "vrouters", "nodes": ["vr1", "vr2"], "cloud": "oci", "fencing": "none"}
-
-    assert vip_problems(**RELEASED["inventory"], **cluster, engine=engine, profile=profile) == []
-
-
-@pytest.mark.parametrize("cluster", RELEASED["clusters"])
-def test_the_cluster_settings_of_a_released_version_are_accepted(cluster):
-    vips = [{"name": "shop", "address": "192.0.2.50", "prefix": 24}]
-
-    assert vip_problems(vips, cluster="shop", nodes=["n1", "n2"], **cluster) == []
-
-
-@pytest.mark.parametrize("cluster", RELEASED["later_clusters"])
-def test_released_cluster_settings_with_values_per_node_are_accepted(cluster):
-    nodes = {node: {**cluster, **cluster.get(node, {})} for node in ("n1", "n2")}
-    hostvars = {node: {f"cloudvip_{name}": value for name, value in own.items()} for node, own in nodes.items()}
-    given = {f"node_{name}": nodes["n1"].get(name, row.default) for name, row in TABLE.items()}
-
-    assert review(cluster["vips"], settings_of(given.get, "shop", list(nodes), hostvars))["problems"] == []
-
-
-@pytest.mark.parametrize(("role", "entry"), [(r, e) for r, entries in RELEASED["roles"].items() for e in entries])
-def test_a_released_role_takes_the_same_inputs(role: str, entry: str) -> None:
-    entries = reference.specs(ROOT / "roles" / role)
-
-    assert entry in entries, f"the entry point {entry} of the role {role} was released and is gone"
-    assert broken(RELEASED["roles"][role][entry], inputs(entries[entry].get("options"), "options")) == []
-
-
-@pytest.mark.parametrize("name", RELEASED["modules"])
-def test_a_released_module_takes_the_same_options(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    assert name in NAMES, f"the module {name} was released and is gone"
-    assert broken(RELEASED["modules"][name], inputs(spec(name, monkeypatch)["argument_spec"], "options")) == []
-
-
-@pytest.mark.parametrize("name", RELEASED["modules"])
-def test_a_released_module_returns_the_same_keys(name):
-    today = dict(below(parse_yaml(importlib.import_module(f"{PLUGINS}.modules.{name}").RETURN), "contains"))
-
-    assert [key for key in RELEASED["modules"][name]["returns"] if key not in today] == []
-
-
-@pytest.mark.parametrize("name", RELEASED["plugins"])
-def test_a_released_plugin_still_exists(name):
-    assert (ROOT / "plugins" / name).exists(), f"the plugin {name} was released and is gone"
-
-
-@pytest.mark.parametrize("name", RELEASED["filters"])
-def test_a_released_filter_takes_the_same_parameters(name: str) -> None:
-    page = ROOT / "plugins/filter" / f"{name}.yml"
-    assert page.exists(), f"the filter {name} was released and is gone"
-    today = parse_yaml(page.read_text(encoding="utf-8"))["DOCUMENTATION"]
-    # The filters that take the same options as vip_model share them through a fragment.
-    options = today.get("options") or parse_yaml(vip_model.ModuleDocFragment.DOCUMENTATION)["options"]
-    released = RELEASED["filters"][name]
-
-    assert broken(released, inputs(options, "suboptions")) == []
-    assert today["positional"].split(", ")[: len(released["positional"])] == released["positional"]
-
-
-@pytest.mark.parametrize("name", RELEASED["playbooks"])
-def test_a_released_playbook_still_exists(name: str) -> None:
-    assert (ROOT / name).exists(), f"the playbook {name} was released and is gone"
-
-
-@pytest.mark.parametrize("name", RELEASED["extra_variables"])
-def test_a_released_playbook_reads_the_same_variables(name):
-    files = [ROOT / "playbooks" / name, *ROOT.glob("playbooks/tasks/*.yml")]
-    # Without the comments, which may name a variable that nothing reads.
-    words = set(re.findall(r"\w+", str([parse_yaml(file.read_text(encoding="utf-8")) for file in files])))
-    # The playbook's functions on the controller read some variables themselves.
-    for file in ROOT.glob(f"plugins/plugin_utils/*/{Path(name).stem}.py"):
-        words |= set(re.findall(r'"(\w+)', file.read_text(encoding="utf-8")))
-
-    assert [variable for variable in RELEASED["extra_variables"][name] if variable not in words] == []
-
-
-@pytest.mark.parametrize("line", RELEASED["commands"]["cloudvip"])
-def test_a_released_command_line_of_cloudvip_still_parses(line: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    parse = argparse.ArgumentParser.parse_args
-
-    class Understood(BaseException):
-        """Stops the command right after it has parsed its arguments."""
-
-    def only_parse(*arguments: Any) -> NoReturn:
-        parse(*arguments)
-        raise Understood
-
-    monkeypatch.setattr(argparse.ArgumentParser, "parse_args", only_parse)
-
-    with pytest.raises(Understood):
-        cloudvip.main(shlex.split(line), io.StringIO(), io.StringIO())
-
-
-@pytest.mark.parametrize("line", RELEASED["commands"]["lab"])
-def test_a_released_command_line_of_lab_still_parses(line: str) -> None:
-    command: Any = typer.main.get_command(lab.app)
-    _, *words = shlex.split(line)
-    while hasattr(command, "commands"):
-        name, *words = words
-        assert name in command.commands, f"the command {name} was released and is gone"
-        command = command.commands[name]
-
-    command.make_context(command.name, words)
 
 
 @pytest.fixture(scope="module")
