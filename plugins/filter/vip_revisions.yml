@@ -15,7 +15,7 @@ DOCUMENTATION:
       required: true
     private_ips:
       description:
-        - Needed only for a model that P(cloudvip.ha.oci_model#filter) has not completed. Maps each VIP's address to a dictionary with the
+        - Needed only for a model that the role P(cloudvip.ha.oci#role) has not completed. Maps each VIP's address to a dictionary with the
           C(id) of its private IP.
       type: dict
     predicted:

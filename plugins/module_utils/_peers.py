@@ -3,7 +3,7 @@
 # This module util is PRIVATE to the collection.
 """The protocols and ports between a cluster's nodes, and the security group rules that allow them."""
 
-from typing import Any, Collection, Dict, Iterable, List, Mapping, NamedTuple, Optional
+from typing import Any, Collection, Dict, List, Mapping, NamedTuple, Optional
 
 SELF = "self"
 """The value of a rule's `peer` that means the members of the same security group."""
@@ -36,16 +36,6 @@ def peer_rules(traffic: Collection[Traffic]) -> List[Dict[str, Any]]:
         for direction in ("ingress", "egress")
         for protocol, ports, description in traffic
     ]
-
-
-def old_rules(traffic: Collection[Traffic], rules: Iterable[Mapping[str, Any]]) -> List[Dict[str, Any]]:
-    """Return entries for the option `rules` that remove existing peer rules for traffic that is no longer needed.
-
-    :param rules: the rules of a group, as the cloud's module returns them
-    """
-    others = [rule for other in ALL_TRAFFIC if other not in traffic for rule in peer_rules([other])]
-    found = [{key: rule[key] for key in others[0]} for rule in rules]
-    return [{**rule, "state": "absent"} for rule in others if rule in found]
 
 
 def is_peer_rule(rule: Mapping[str, Any]) -> bool:

@@ -22,11 +22,6 @@ options:
     type: list
     elements: str
     default: []
-  files:
-    description: The files to look at. A C(*) stands for any part of a name.
-    type: list
-    elements: path
-    default: []
   settings:
     description: Settings of the kernel to look at, each as C(NAME = VALUE).
     type: list
@@ -103,12 +98,6 @@ states:
   returned: success
   type: dict
   sample: {corosync.service: active, keepalived.service: inactive}
-files:
-  description:
-    - The text of each of O(files) by its path, or null if it does not exist.
-    - Only regular files with the mode 0644, which hold no secrets.
-  returned: success
-  type: dict
 in_force:
   description: Whether the kernel has all of O(settings).
   returned: success
@@ -146,7 +135,6 @@ converged:
   type: dict
 """
 
-import glob
 import hashlib
 import os
 import stat
@@ -195,21 +183,6 @@ def units_in(state: Dict[str, str], units: Sequence[str], shown: str) -> List[st
     return [unit for unit, found in zip(units, paragraphs(shown, "=")) if found == state]
 
 
-def texts(paths: Sequence[str]) -> Dict[str, Optional[str]]:
-    """Return the text of regular files with the mode 0644, and None for missing ones."""
-    found: Dict[str, Optional[str]] = {}
-    for path in (Path(name) for given in paths for name in (glob.glob(given) if "*" in given else [given])):
-        try:
-            if path.lstat().st_mode == stat.S_IFREG | 0o644:
-                found[str(path)] = path.read_text(encoding="utf-8", errors="replace")
-        except FileNotFoundError:
-            found[str(path)] = None
-        except OSError:
-            # Skip an unreadable file. The module that writes the file will report the error.
-            continue
-    return found
-
-
 def checksum(path: Path) -> Optional[Dict[str, Any]]:
     """Return the checksum and mode of a readable regular file, None for a missing path, and {} for anything else."""
     if path.is_symlink() or not os.access(path, os.R_OK) or not path.is_file():
@@ -232,7 +205,6 @@ def main() -> None:
         argument_spec={
             "package_manager": {"type": "str"},
             "units": {"type": "list", "elements": "str", "default": []},
-            "files": {"type": "list", "elements": "path", "default": []},
             "settings": {"type": "list", "elements": "str", "default": []},
             "checksums": {"type": "list", "elements": "path", "default": []},
             "readers": {"type": "dict", "default": {}},
@@ -273,7 +245,6 @@ def main() -> None:
         started=units_in({"ActiveState": "active", "UnitFileState": "enabled"}, units, shown),
         stopped=units_in({"ActiveState": "inactive", "UnitFileState": "disabled"}, units, shown),
         states={unit: found["ActiveState"] for unit, found in zip(units, paragraphs(shown, "=")) if found},
-        files=texts(module.params["files"]),
         in_force=set(settings) <= set(sysctl_output.splitlines()),
         checksums={path: checksum(Path(path)) for path in module.params["checksums"]},
         unreadable=[path for path, user in module.params["readers"].items() if lacks_group_of(user, Path(path))],

@@ -6,13 +6,11 @@ import re
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.action.call import FUNCTIONS
-from ansible_collections.cloudvip.ha.plugins.filter import compat
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds import CLOUDS
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines import ENGINES
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles import PLANNERS
 
 from tests.unit.interpreter import ROOT
-from tests.unit.sources import parse_yaml
 
 PLUGINS = ROOT / "plugins"
 SOURCES = {path.relative_to(PLUGINS): ast.parse(path.read_text()) for path in sorted(PLUGINS.rglob("*.py"))}
@@ -116,17 +114,6 @@ def test_a_role_checks_the_node_for_drift_in_exactly_one_task(role):
     called = [name for text in texts for name in re.findall(r"function: (\w+)", text)]
 
     assert sum(name in comparing - {"plan_agent_cleanup"} for name in called) == (role in PLANNERS)
-
-
-def test_the_filters_that_are_kept_for_compatibility_are_deprecated_and_not_used():
-    kept = set(compat.FilterModule().filters())
-    used = {name for text in TEXTS.values() for name in re.findall(r"\|\s*cloudvip\.ha\.(\w+)", text)}
-    marked = {path.stem for path in PLUGINS.glob("filter/*.yml") if "cloudvip.ha.deprecated_filter" in path.read_text()}
-    routing = parse_yaml((ROOT / "meta/runtime.yml").read_text())["plugin_routing"]["filter"]
-
-    assert kept & used == set()
-    assert marked == kept
-    assert {name for name, entry in routing.items() if "deprecation" in entry} == kept
 
 
 def test_only_one_controller_module_interprets_the_takeover_readiness_in_a_node_s_status():

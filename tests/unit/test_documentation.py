@@ -8,12 +8,12 @@ import inspect
 import json
 import re
 import subprocess
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from typing import Any
 
 import pytest
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.cloudvip.ha.plugins.filter import compat
+from ansible_collections.cloudvip.ha.plugins.filter import cluster
 
 from tests.unit.interpreter import ENVIRONMENT, ROOT, interpreter
 from tests.unit.sources import parse_yaml
@@ -22,11 +22,7 @@ pytestmark = pytest.mark.ansible
 
 PLUGINS = "ansible_collections.cloudvip.ha.plugins"
 NAMES = sorted(p.stem for p in ROOT.glob("plugins/modules/[a-z]*.py"))
-FILTERS: dict[str, Callable[..., Any]] = {
-    name: compat.target(name) if path.stem == "compat" else function
-    for path in sorted(ROOT.glob("plugins/filter/[a-z]*.py"))
-    for name, function in importlib.import_module(f"{PLUGINS}.filter.{path.stem}").FilterModule().filters().items()
-}
+FILTERS = cluster.FilterModule().filters()
 ROLES = sorted(p.name for p in ROOT.glob("roles/*"))
 
 # The sections that every documentation must have.

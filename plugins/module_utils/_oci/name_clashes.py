@@ -9,7 +9,7 @@ matching rule or the policy statements. An object in which these were edited cou
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
 from .._peers import is_peer_rule
@@ -101,31 +101,4 @@ def security_problems(name: str, before: Mapping[str, Any], after: Mapping[str, 
         f"oci_network_security_group = {name!r}: expected a group for this cluster alone; somebody else has made it, "
         f"and would lose {len(leaving)} VNICs from it, {', '.join(leaving)}. Set a name that no group has, and the "
         "playbook creates the group"
-    ]
-
-
-def route_problems(
-    vips: Sequence[Mapping[str, Any]],
-    private_ips: Mapping[str, Mapping[str, Any]],
-    tables: Mapping[str, Mapping[str, Mapping[str, Any]]],
-) -> list[str]:
-    """Return an error for each wanted route whose destination already has somebody else's rule with another next hop.
-
-    :param vips: all VIPs of the cluster
-    :param private_ips: the VIPs' private IPs, by address
-    :param tables: the existing rules for the VIPs' destinations, by route table and destination
-    """
-    names = {vip["display_name"] for vip in vips}
-    own = {private_ip["id"] for private_ip in private_ips.values()}
-    return [
-        f"cloudvip_vips ({vip['name']}).routes: expected no rule for {route['destination']} in "
-        f"{route['route_table_id']}, or one of this cluster; somebody else's leads to {rule['private_ip_id']} "
-        f"({rule['description'] or 'without a description'}). To replace that rule, change its "
-        f"description to {vip['display_name']!r}, and run again"
-        for vip in vips
-        if vip["state"] == "present"
-        for route in vip["routes"]
-        if (rule := tables.get(route["route_table_id"], {}).get(route["destination"]))
-        and rule["private_ip_id"] not in own
-        and rule["description"] not in names
     ]

@@ -11,11 +11,11 @@ from typing import Any
 from .._base.problems import Problems, RefusalError
 from .._base.types import Model
 from .._clouds import CLOUDS, cloud_name, owner_names
+from .._clouds.oci.private_ips import objects
 from .._engines import engine_of, traffic_of
-from .._model import elector
+from .._model import complete, elector
 from .._model.notify import parse_hooks
 from .._model.services import disk_of
-from .._provisioning.oci.requests import oci_model
 from . import routing
 from .bindings import bound_vips, configured_interfaces, neighbours
 from .generation import ConfigGeneration, next_generation
@@ -23,11 +23,13 @@ from .site import site
 
 
 def _completed(model: Model, private_ips: Mapping[str, Mapping[str, Any]] | None, predicted: bool) -> Model:
-    """Return the model, completed with Oracle's `private_ips` if a caller of a released filter passes them."""
+    """Return the model, completed with Oracle's `private_ips` if the caller passes them."""
     if private_ips is None:
         return model
-
-    return oci_model(model, private_ips, predicted)
+    try:
+        return complete(model, objects((v for group in model["groups"] for v in group["vips"]), private_ips, predicted))
+    except ValueError as error:
+        raise RefusalError(str(error)) from error
 
 
 def vip_revisions(
@@ -76,7 +78,7 @@ def agent_config(
         **({"watches_health": True} if engine_of(model).control is not None else {}),
         **({"foreign_engine": True} if engine_of(model).is_foreign else {}),
         **({"peer_traffic": traffic} if (traffic := _peer_traffic(model)) else {}),
-        **({"engine_objects": objects} if (objects := engine_of(model).objects(model)) else {}),
+        **({"engine_objects": ids} if (ids := engine_of(model).objects(model)) else {}),
         **({"services": services} if (services := _units(model)) else {}),
         **({"ocf_services": agents} if (agents := _agents(model)) else {}),
         "lingering": [name for name in model.get("lingering", ()) if name in groups],

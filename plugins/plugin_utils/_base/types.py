@@ -3,7 +3,7 @@
 # This plugin util is PRIVATE to the collection.
 """The types of a cluster's model, which `_model.build` creates and every role reads.
 
-These are dictionaries, because Ansible passes them from task to task, and templates and released filters read them.
+These are dictionaries, because Ansible passes them from task to task, and templates read them.
 """
 
 from __future__ import annotations

@@ -1,20 +1,19 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Entry points for validating VIPs, nodes and clusters. The released filters of the same names call them."""
+"""Entry points for validating VIPs, nodes and clusters."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
 from .._base.problems import ModelError, Problems
 from .._base.settings import Settings
-from .._base.types import Model
 from .._model import absence, build, present_vips, vrrp_routers_of
 from .._model.vips import parse_vips
-from . import clusters, conflicts, files
+from . import clusters, files
 
 # The settings that determine the cloud's security rules and permissions.
 _VISIBLE_IN_CLOUD = ("engine", "sync_connections", "fencing", "fencing_tag")
@@ -52,28 +51,6 @@ def all_entries(vips: object, settings: Settings) -> tuple[list[object], list[ob
     return [vip.raw for vip in parsed if not vip.subnet_id], [vip.raw for vip in parsed if vip.subnet_id]
 
 
-def _filter_settings(inputs: Mapping[str, Any]) -> Settings:
-    """Build Settings from a filter's arguments, in which `facts` is called `vnics` and `elector` defaults to empty."""
-    fields = {"facts" if name == "vnics" else name: value for name, value in inputs.items()}
-    return Settings(**{"elector": "", **fields})
-
-
-def vip_model(vips: object, **inputs: Any) -> Model:
-    """Check ``cloudvip_vips`` and the PODs, and complete them with the nodes' interfaces. Raises ModelError."""
-    return build(vips, _filter_settings(inputs))
-
-
-def vip_review(vips: object, **inputs: Any) -> dict[str, Any]:
-    """Return the `model`, or else the `problems` of the input. The other key is empty."""
-    return review(vips, _filter_settings(inputs))
-
-
-def vip_problems(vips: object, **inputs: Any) -> list[str]:
-    """Return the problems for which ``vip_model`` would refuse the input."""
-    problems: list[str] = vip_review(vips, **inputs)["problems"]
-    return problems
-
-
 def inventory_problems(
     sources: Sequence[str] | None,
     groups: Mapping[str, Sequence[str]],
@@ -82,11 +59,6 @@ def inventory_problems(
 ) -> list[str]:
     """Return the reasons why an inventory has no usable clusters."""
     return files.problems(sources or [], groups, root) or clusters.all_problems(hostvars, groups, root)
-
-
-def silent_nodes(nodes: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]]) -> list[str]:
-    """Return a message for each node of a cluster that did not answer, followed by advice."""
-    return clusters.unreachable_nodes(nodes, hostvars)
 
 
 def absent_problems(
@@ -110,30 +82,6 @@ def absent_nodes(
     return {"facts": facts, "problems": problems}
 
 
-def former_nodes(
-    present: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]], known: Iterable[str] = ()
-) -> dict[str, str]:
-    """Return name -> address of the keepalived peers that are still configured, but no longer in the inventory."""
-    return absence.dropped_peers(present, hostvars, known)
-
-
-def cluster_conflicts(
-    nodes: Sequence[str],
-    hostvars: Mapping[str, Mapping[str, Any]],
-    groups: Mapping[str, Sequence[str]],
-    hosts: Sequence[str],
-) -> list[str]:
-    """Return the conflicts of the nodes' clusters with the clusters before them in the inventory."""
-    return conflicts.between_clusters(nodes, hostvars, groups, hosts)
-
-
-def cluster_differences(
-    nodes: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]], variables: Iterable[str]
-) -> list[str]:
-    """Return the settings of a cluster in which its nodes differ."""
-    return clusters.differences(nodes, hostvars, variables)
-
-
 def virtual_routers(
     vips: object,
     cluster: str,
@@ -146,8 +94,3 @@ def virtual_routers(
         cluster=cluster, nodes=list(vnics), facts=vnics, pods=pods, virtual_router_ids=virtual_router_ids
     )
     return vrrp_routers_of(vips, settings)
-
-
-def virtual_router_conflicts(own: Mapping[str, Any], others: Iterable[Mapping[str, Any]]) -> list[str]:
-    """Return a message for each VRRP router id that another cluster in the same subnet uses too."""
-    return clusters.router_id_conflicts(own, others)

@@ -1,18 +1,16 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The filters that read the output of ``cloudvip status`` and ``cloudvip doctor``."""
+"""Read the output of ``cloudvip status`` and ``cloudvip doctor``."""
 
 from __future__ import annotations
 
-import json
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from .._base.types import Model
 from .._clouds import owner_names
 from .._engines import engine_named
-from .verdict import split_groups
 
 
 def _delivered_elsewhere(group: Mapping[str, Any], name: str, node: str, model: Model) -> str:
@@ -106,12 +104,6 @@ def vip_unsettled(status: Mapping[str, Any], model: Model, node: str) -> list[st
     return problems
 
 
-def vip_disagreements(statuses: Mapping[str, Mapping[str, Any]], model: Model) -> list[str]:
-    """Return how the statuses of all nodes differ from the inventory, and the groups that are split across nodes."""
-    unsettled = (problem for node, status in statuses.items() for problem in vip_unsettled(status, model, node))
-    return [*unsettled, *split_groups(statuses)]
-
-
 def doctor_report(failures: Iterable[Mapping[str, Any]], missing: Iterable[str] | None = None) -> str:
     """Describe the failures that ``cloudvip doctor --json`` has found.
 
@@ -159,64 +151,6 @@ def doctor_awaited(failures: Mapping[str, Sequence[Mapping[str, Any]]]) -> str:
     return "; ".join(f"{', '.join(names)}{lacking}" for lacking, names in nodes.items())
 
 
-def _holder(locations: Mapping[str, str]) -> str:
-    nobody = "nobody" if locations and set(locations.values()) == {"elsewhere"} else "unknown"
-    return next((node for node, location in locations.items() if location == "here"), nobody)
-
-
-def vip_holders(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]]) -> list[str]:
-    """Return the lines of a table with each VIP and the node to which the cloud delivers it.
-
-    :param hosts: the hosts of all clusters. The first of each cluster has the model, and each has its status
-    """
-    rows = [("CLUSTER", "VIP", "ADDRESS", "NODE")]
-    for host in hosts:
-        model = hostvars[host].get("node_built_model")
-        if not model:
-            continue
-        # Address -> node -> that node's view of where the cloud delivers the address: here, elsewhere or unknown.
-        locations: dict[str, dict[str, str]] = {}
-        for node in model["nodes"]:
-            answer = hostvars[node].get("__vip_agent_status") or {}
-            groups = json.loads(answer.get("stdout") or "{}").get("groups", {})
-            for vip in (vip for group in groups.values() for vip in group["vips"]):
-                locations.setdefault(vip["address"], {})[node] = vip["cloud"]
-        rows += [
-            (model["cluster"], vip["name"], vip["address"], _holder(locations.get(vip["address"], {})))
-            for group in model["groups"]
-            for vip in group["vips"]
-        ]
-    widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
-    return ["  ".join(map(str.ljust, row, widths)).rstrip() for row in rows]
-
-
 def least_serving_first(statuses: Mapping[str, Mapping[str, Any]]) -> list[str]:
     """Return the nodes sorted by the number of groups that they hold, the fewest first."""
     return sorted(statuses, key=lambda node: sum(group["claimed"] for group in statuses[node]["groups"].values()))
-
-
-def update_order(nodes: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]], register: str) -> list[str]:
-    """Return a cluster's nodes in the order in which to update them: the holders of the fewest groups first.
-
-    :param register: the variable with each node's ``cloudvip status --json``
-    """
-    return least_serving_first({node: json.loads(hostvars[node][register]["stdout"]) for node in nodes})
-
-
-def checks_report(tried: str, node: str, serving: bool) -> str:
-    """Describe the health checks that fail on a node.
-
-    :param tried: the output of ``cloudvip check --json``; empty if it could not run
-    :param serving: report only if the node serves a group; if false, only if it serves none
-    """
-    result = json.loads(tried or "{}")
-    serves = result.get("serves", [])
-    if not result.get("failing") or bool(serves) is not serving:
-        return ""
-    fails = "\n".join(f"cloudvip_checks: {name} fails on {node}: {why}" for name, why in result["failing"].items())
-    if not serving:
-        return f"{fails}\n{node} cannot hold a group until it passes."
-    return (
-        f"{fails}\n{node} serves {', '.join(serves)} and would release it. Start the checked service there, or "
-        "correct the check; then run the playbook again."
-    )

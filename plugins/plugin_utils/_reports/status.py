@@ -7,28 +7,14 @@ from __future__ import annotations
 
 import errno
 import json
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from typing import Any
 
 from .._base.problems import RefusalError
-from .._inventory.clusters import failure_reason, nodes_of
-from .statuses import ClusterStatuses
-from .verdict import all_is_well, judge, tables
+from .._inventory.clusters import failure_reason
 
 STATUS = ("/usr/sbin/cloudvip", "status", "--json")
 DOCTOR = ("/usr/sbin/cloudvip", "doctor", "--json")
-
-
-def cluster_status(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]], answers: str) -> list[str]:
-    """Return the lines of a table of all VIPs, followed by the clusters' problems."""
-    clusters: dict[str, ClusterStatuses] = {}
-    for host in hosts:
-        name, _nodes = nodes_of(host, hostvars, hostvars[host].get("groups", {}))
-        cluster = clusters.setdefault(name, ClusterStatuses(name, []))
-        cluster.nodes.append(host)
-        cluster.add_result(host, hostvars[host].get(answers) or {})
-    problems = [line for cluster in clusters.values() for line in judge(cluster).lines()]
-    return [*tables(list(clusters.values())), *(problems or all_is_well(list(clusters.values())))]
 
 
 def status_of(node: str, answer: Mapping[str, Any]) -> dict[str, Any]:

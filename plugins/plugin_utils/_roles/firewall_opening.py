@@ -10,7 +10,6 @@ from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from typing import Any, NamedTuple
 
-from ...module_utils import _firewalld
 from ...module_utils._peers import PCS, Traffic
 from .._agent.bindings import vip_interfaces
 from .._agent.site import vip_ports
@@ -131,8 +130,3 @@ def _services(traffic: Iterable[Traffic]) -> list[dict[str, str]]:
 def _routed(model: Model, node: str) -> list[str]:
     """Return the interfaces to forward between: those with VIPs, and the first interface if VIPs have cloud routes."""
     return sorted({*vip_interfaces(model, node), *([model["interfaces"][node]] if model.get("has_routes") else [])})
-
-
-def rich_rules(policy: str) -> list[str]:
-    """Parse the XML of a firewalld policy, and return its rich rules in the syntax of firewall-cmd."""
-    return list(_firewalld.read(policy).rules)

@@ -7,11 +7,11 @@ from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds import CLOUDS
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.review import vip_model
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._operations.removal import without_vips
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._provisioning.objects import CloudObjects, CloudRequest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._provisioning.preview import succeeded
 
+from tests.unit.plugins.models import vip_model
 from tests.unit.plugins.plugin_utils._provisioning.running import STEPS, run_module
 
 MACHINES = ("m1", "m2", "m3", "m4", "m5", "m6")

@@ -111,11 +111,6 @@ def running_resources(model: Model, facts: Mapping[str, Mapping[str, Any]]) -> d
     return {_resource_id(name): holders[address] for name, address in vips if address in holders}
 
 
-def unit_problems(shown: str, node: str, model: Model) -> list[str]:
-    """Return the errors of the services' units on a node, given its output of ``systemctl show``."""
-    return systemd.problems(node, systemd.service_units(model.get("services", ())), systemd.parse(shown))
-
-
 def _resource_id(group: str) -> str:
     return f"cloudvip-{group}"
 

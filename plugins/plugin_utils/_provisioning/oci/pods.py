@@ -10,13 +10,11 @@ from typing import Any
 
 from ....module_utils._oci.vnic_attachment import pod_vnic_name
 from ..._base.problems import ModelError, RefusalError
-from ..._base.types import Model
 from ..._model import new_pods
 from ..._model.ports import Port
 from ..._model.vips import VipEntry
 from ..preview import Preview, Result
 from .inputs import OciInputs
-from .requests import vips_of
 
 
 def plan_pods(given: OciInputs, cloud: Preview) -> Result:
@@ -44,7 +42,7 @@ def oci_new_vnics(pods: object, cluster: str, vnics: Mapping[str, Mapping[str, A
         for node, fact in vnics.items():
             if any(Port.from_fact(vnic).network_of(pod.address) for vnic in fact["vnics"]):
                 continue
-            attachment = _attachment(fact["instance_id"], str(pod.subnet_id), cluster, pod.name, node, "present")
+            attachment = _attachment(fact["instance_id"], str(pod.subnet_id), cluster, pod.name, node)
             if pod.address.version == 4:
                 attachment["vip"] = str(pod.address)
             attachment = wanted.setdefault((node, str(pod.subnet_id)), attachment)
@@ -83,27 +81,12 @@ def _new_pods(pods: object, cluster: str, nodes: Iterable[str], generated: objec
         raise RefusalError(str(error)) from error
 
 
-def oci_old_vnics(model: Model, vnics: Mapping[str, Mapping[str, Any]]) -> list[dict[str, Any]]:
-    """Return the option `attachments` of `cloudvip.ha.oci_vnic_attachment` for the VNICs of absent PODs."""
-    used = {b["vnic_id"] for vip in vips_of(model, "present") for b in vip["bindings"].values()}
-    unwanted = {
-        (node, vip["subnet_id"]): _attachment(
-            vnics[node]["instance_id"], vip["subnet_id"], model["cluster"], vip["name"], node, "absent"
-        )
-        for vip in vips_of(model, "absent")
-        if vip["subnet_id"] is not None
-        for node, binding in vip["bindings"].items()
-        if binding["vnic_id"] not in used
-    }
-    return list(unwanted.values())
-
-
-def _attachment(instance_id: str, subnet_id: str, cluster: str, pod: str, node: str, state: str) -> dict[str, Any]:
+def _attachment(instance_id: str, subnet_id: str, cluster: str, pod: str, node: str) -> dict[str, Any]:
     return {
         "instance_id": instance_id,
         "subnet_id": subnet_id,
         # PODs in the same subnet share a VNIC.
         "display_name": pod_vnic_name(cluster, subnet_id),
-        "state": state,
+        "state": "present",
         "label": f"cloudvip_pods ({pod}) on {node}",
     }

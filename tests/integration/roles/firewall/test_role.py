@@ -72,12 +72,12 @@ if (home / "broken").exists():
 if arguments[0] == "--reload":
     # This import takes longer than all other commands together.
     sys.path.insert(0, {collections!r})
-    from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles.firewall_opening import rich_rules
+    from ansible_collections.cloudvip.ha.plugins.module_utils._firewalld import read
     (home / "allow-host-ipv6").write_text({ipv6!r})
     for policy in home.glob("cloudvip-*"):
         policy.unlink()
     for file in files.iterdir():
-        (home / file.stem).write_text("".join(rule + "\\n" for rule in rich_rules(file.read_text())))
+        (home / file.stem).write_text("".join(rule + "\\n" for rule in read(file.read_text()).rules))
 elif "--zone=public" in arguments:
     zones.write_text('"public" 2 "interfaces" 2 "near" "far" "sources" 0')
 elif arguments[0].startswith("--policy="):

@@ -1,18 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 import pytest
-from ansible.errors import AnsibleFilterError
-from ansible_collections.cloudvip.ha.plugins.filter import cluster, compat
+from ansible_collections.cloudvip.ha.plugins.filter import cluster
 
 pytestmark = pytest.mark.ansible
 TABLE = {"default": "any", "RedHat": "family", "RedHat 8": "family 8", "Rocky": "Rocky", "Rocky 8": "Rocky 8"}
-
-
-def test_a_deprecated_filter_still_returns_its_result_and_raises_filter_errors():
-    filters = compat.FilterModule().filters()
-
-    assert filters["corosync_ids"](["n1", "n2"], files={}, running={}) == {"n1": 1, "n2": 2}
-    with pytest.raises(AnsibleFilterError, match="nothing was touched"):
-        filters["vip_model"]("no list", cluster="web", nodes=["n1", "n2"])
 
 
 @pytest.mark.parametrize(

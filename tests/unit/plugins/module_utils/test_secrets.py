@@ -19,9 +19,9 @@ from ansible_collections.cloudvip.ha.plugins.module_utils._retry import RetryPol
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory import clusters as _clusters
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory import files as _inventory
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory import role_inputs as _role_inputs
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.review import vip_problems
 
 from tests.unit.interpreter import ROOT
+from tests.unit.plugins.models import vip_problems
 
 pytestmark = pytest.mark.ansible
 

@@ -9,8 +9,8 @@ import socket
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils import _host
 from ansible_collections.cloudvip.ha.plugins.modules import elector_info
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.review import vip_problems
 
+from tests.unit.plugins.models import vip_problems
 from tests.unit.plugins.modules.conftest import Run
 
 NAMES = {"localhost": ["::1", "127.0.0.1"], "me": ["10.0.0.11"], "n2": ["10.0.0.12"], "all": ["10.0.0.11", "10.0.0.12"]}

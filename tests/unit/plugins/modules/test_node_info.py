@@ -4,12 +4,10 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Callable
 from pathlib import Path
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.modules import files, node_info
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles.files import is_written
+from ansible_collections.cloudvip.ha.plugins.modules import node_info
 
 from tests.unit.plugins.modules.conftest import Run
 
@@ -85,54 +83,3 @@ def test_units_have_no_state_if_systemd_does_not_answer(tmp_path: Path, run: Run
     program(tmp_path / "systemctl", "ActiveState=inactive", 1)
 
     assert run(node_info.main, units=["corosync.service"])["states"] == {}
-
-
-@pytest.mark.parametrize(
-    "harm",
-    [
-        lambda path: path.write_text("other"),
-        lambda path: path.chmod(0o666),
-        lambda path: path.unlink(),
-        lambda path: path.symlink_to(path.rename(path.with_name("moved"))),
-        lambda path: path.with_name("old").touch(),
-        lambda path: path.with_name("old").symlink_to("nowhere"),
-    ],
-    ids=["content", "mode", "deleted", "link", "unwanted file", "unwanted link"],
-)
-def test_a_file_counts_as_up_to_date_only_if_the_files_module_would_not_change_it(
-    tmp_path: Path, run: Run, harm: Callable[[Path], object]
-) -> None:
-    path, old = tmp_path / "conf", str(tmp_path / "old")
-    wanted = [{"path": str(path), "content": "größer\n"}]
-
-    def written() -> bool:
-        return is_written(wanted, run(node_info.main, package_manager="dnf", files=[str(path), old]), [old])
-
-    run(files.main, files=wanted)
-    assert written()
-
-    harm(path)
-    assert not written()
-    assert run(files.main, files=wanted, absent=[old])["changed"]
-    assert written()
-
-
-def test_a_file_that_node_info_has_not_examined_does_not_count_as_up_to_date() -> None:
-    assert not is_written([{"path": "/etc/example", "content": ""}], {})
-    assert not is_written([], {"files": {}}, ["/etc/example"])
-
-
-def test_a_file_that_only_root_may_read_is_not_shown(tmp_path: Path, run: Run) -> None:
-    (tmp_path / "key").touch(0o600)
-
-    assert run(node_info.main, package_manager="dnf", files=[str(tmp_path / "key")])["files"] == {}
-
-
-def test_a_glob_pattern_reports_only_the_files_that_exist(tmp_path: Path, run: Run) -> None:
-    old, new = ([{"path": f"{tmp_path}/{name}.d/keep.conf", "content": "keep\n"}] for name in ("eth0", "eth1"))
-    run(files.main, files=old)
-
-    found = run(node_info.main, files=[f"{tmp_path}/*.d/keep.conf"])
-
-    assert is_written(old, found)
-    assert not is_written(new, found)

@@ -7,8 +7,8 @@ import contextlib
 import xml.etree.ElementTree as ET
 from typing import Any
 
-from ansible_collections.cloudvip.ha.plugins.filter.compat import target
 from ansible_collections.cloudvip.ha.plugins.module_utils import _cib
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.resources import pacemaker_resources
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -63,7 +63,7 @@ def requests(draw: st.DrawFn) -> _cib.CibRequest:
         "services": services,
         "notify": draw(st.sampled_from([[], ["url"]])),
     }
-    options = target("pacemaker_resources")(model, {name: draw(st.sampled_from("01")) for name in groups})
+    options = pacemaker_resources(model, {name: draw(st.sampled_from("01")) for name in groups})
     # The module's defaults.
     options["locations"] = [{"resource": None, "node": None, "score": None, **entry} for entry in options["locations"]]
     return request(**options)

@@ -7,11 +7,14 @@ import contextlib
 from pathlib import Path
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.filter.compat import target
 from ansible_collections.cloudvip.ha.plugins.module_utils import _packet_filter
 from ansible_collections.cloudvip.ha.plugins.modules import keepalived_info, node_info, pacemaker_info
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines import systemd
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.keepalived.lines import keepalived_own_lines
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.membership import pacemaker_membership
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.node_ids import corosync_ids
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.resources import pacemaker_resources
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -82,8 +85,8 @@ def test_a_damaged_corosync_configuration_is_refused_or_still_gives_distinct_nod
     model = {"engine": "pacemaker", "cluster": "web", "addresses": ADDRESSES, "groups": [{"name": "main"}]}
 
     with contextlib.suppress(RefusalError):
-        found = target("pacemaker_membership")(looks, model, "mark")
-        ids = target("corosync_ids")(list(ADDRESSES), **found["corosync"])
+        found = pacemaker_membership(looks, model, "mark")
+        ids = corosync_ids(list(ADDRESSES), **found["corosync"])
         assert ids["n1"] != ids["n2"]
 
 
@@ -104,7 +107,7 @@ def test_a_damaged_keepalived_conf_is_parsed_without_a_traceback(conf: Path, tex
 def test_a_manually_added_keepalived_block_is_found_whatever_text_follows_it(text: str) -> None:
     conf = f"static_routes {{\n}}\n{OUR_KEEPALIVED}{text}"
 
-    assert target("keepalived_own_lines")({"n1": conf}, TEMPLATE)[0] == "n1: static_routes"
+    assert keepalived_own_lines({"n1": conf}, TEMPLATE)[0] == "n1: static_routes"
 
 
 @given(damaged(UNIT, f"{UNIT}\n{UNIT}"))
@@ -112,9 +115,9 @@ def test_a_service_gets_bounded_timeouts_from_any_damaged_output_of_systemctl(sh
     service = {"name": "web", "unit": "nginx", "agent": None, "group": "main", "essential": True}
     model = {"groups": [{"name": "main", "preferred_node": None}], "services": [service]}
 
-    target("unit_problems")(shown, "n1", model)
+    systemd.problems("n1", systemd.service_units([service]), systemd.parse(shown))
     _packet_filter.configuration(_packet_filter.units(shown))
-    operations = target("pacemaker_resources")(model, {"main": "0"}, [shown])["resources"][-1]["operations"]
+    operations = pacemaker_resources(model, {"main": "0"}, [shown])["resources"][-1]["operations"]
 
     assert all(0 < int(operation["attributes"]["timeout"].removesuffix("s")) < 4000 for operation in operations)
 
@@ -130,7 +133,7 @@ def test_the_state_of_every_unit_is_known_or_the_output_is_refused(shown: str) -
 
 def test_a_node_id_that_is_no_number_is_refused() -> None:
     with pytest.raises(RefusalError, match="nodeid 'two' for n2: expected a whole number"):
-        target("corosync_ids")(list(ADDRESSES), {"n1": COROSYNC.replace("nodeid: 2", "nodeid: two")}, {})
+        corosync_ids(list(ADDRESSES), {"n1": COROSYNC.replace("nodeid: 2", "nodeid: two")}, {})
 
 
 def test_an_unparsable_or_huge_timeout_becomes_the_maximum_timeout() -> None:

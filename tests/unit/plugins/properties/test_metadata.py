@@ -13,11 +13,11 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.filter.compat import target
 from ansible_collections.cloudvip.ha.plugins.module_utils import _host, _instance_metadata, _l2, _openstack_server
 from hypothesis import given
 from hypothesis import strategies as st
 
+from tests.unit.plugins.models import vip_review
 from tests.unit.plugins.module_utils.test_instance_metadata import HOST, INSTANCE, MAC, PEM, VNIC
 from tests.unit.plugins.properties.damage import damaged, mutated
 
@@ -37,7 +37,7 @@ def printed(sample: Any) -> st.SearchStrategy[str]:
 
 def judge(fact: dict[str, Any]) -> None:
     vips = [{"name": "web", "address": "192.0.2.50/24"}]
-    target("vip_review")(vips, cluster="web", nodes=["a", "b"], vnics={"a": fact, "b": fact})
+    vip_review(vips, cluster="web", nodes=["a", "b"], vnics={"a": fact, "b": fact})
 
 
 class Canned(_instance_metadata.MetadataClient):

@@ -8,10 +8,10 @@ from ipaddress import ip_address, ip_network
 from typing import Any
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.filter.compat import target
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from tests.unit.plugins.models import vip_review
 from tests.unit.plugins.plugin_utils._model.test_model import IPV6, NODES, POD1, POD2, ROUTE, SUBNET, TRANSIT, vnics
 from tests.unit.plugins.properties.damage import JSON, damaged, mutated
 
@@ -56,7 +56,7 @@ def review(**changes: Any) -> dict[str, Any]:
     """The model or the problems of the good inventory with these changes."""
     inputs = {**VARIABLES, **changes}
     written = {f"cloudvip_{name}": value for name, value in inputs.items()}
-    found: dict[str, Any] = target("vip_review")(inputs.pop("vips"), **{"vnics": vnics(), **inputs}, settings=written)
+    found: dict[str, Any] = vip_review(inputs.pop("vips"), **{"vnics": vnics(), **inputs}, settings=written)
     assert bool(found["model"]) != bool(found["problems"])
     if found["model"]:
         assert_sound(found["model"])

@@ -16,7 +16,6 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles.firewall_openin
     active_opening,
     former_interfaces,
     plan,
-    rich_rules,
 )
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from jinja2.nativetypes import NativeEnvironment
@@ -25,6 +24,10 @@ ROLE = Path(__file__).parents[4] / "roles/firewall"
 TEMPLATES = ROLE / "templates"
 COROSYNC = ("port", {"port": "5405-5412", "protocol": "udp"})
 VRRP = ("protocol", {"value": "vrrp"})
+
+
+def rich_rules(policy):
+    return list(firewalld.read(policy).rules)
 
 
 def planned(engine, states, pcs=False, kept=None, **more):

@@ -5,13 +5,13 @@ import json
 import time
 
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.config import agent_config
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.review import vip_model
 from cloudvip.base.clock import Clock
 from cloudvip.base.fitness import Fitness
 from cloudvip.base.netdev import Netdev
 from cloudvip.base.state import State
 from cloudvip.core.mover import Mover
 
+from tests.unit.plugins.models import vip_model
 from tests.unit.roles.vip_agent.fakes import MACS, FakeIp, FakeLog
 
 SECRET = "s3cr3t/of the+provider"

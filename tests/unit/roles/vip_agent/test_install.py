@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.modules.files import Program, pack
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles.files import file_tree
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles import files
 from cloudvip import VERSION
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 
@@ -29,7 +29,7 @@ ARCHIVE = "/usr/lib/cloudvip/cloudvip.zip"
 def node(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """A directory with the role's rendered templates and the agent's packed archive."""
     directory = tmp_path_factory.mktemp("node")
-    sources = {f["path"]: f["content"] for f in file_tree(str(LIBRARY), "cloudvip")}
+    sources = files.sources(str(LIBRARY))
     archive = directory / "cloudvip.zip"
     # The archive's installation path is compiled into each of its modules.
     archive.write_bytes(pack(Path(ARCHIVE), Program(sources, sys.executable)))

@@ -9,7 +9,6 @@ import sys
 import pytest
 from ansible_collections.cloudvip.ha.plugins.modules.files import Program, pack
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent import trial as _trial
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles.files import file_tree
 from jinja2 import Environment, FileSystemLoader
 
 from tests.unit.interpreter import ROOT
@@ -27,7 +26,7 @@ def stage(directory, library):
     for file in _trial.candidate(files):
         text = file["content"].replace(_trial.DIRECTORY, str(directory))
         (directory / file["path"].rpartition("/")[2]).write_text(text)
-    sources = {file["path"]: file["content"] for file in file_tree(str(library), "cloudvip")}
+    sources = files.sources(str(library))
     archive = directory / "cloudvip.zip"
     archive.write_bytes(pack(archive, Program(sources, sys.executable)))
     argv = [sys.executable, "-IS", directory / "cloudvip", "trial", directory]

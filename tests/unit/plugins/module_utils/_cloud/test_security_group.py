@@ -16,7 +16,7 @@ from ansible_collections.cloudvip.ha.plugins.module_utils._cloud.security_group 
     plan_group,
 )
 from ansible_collections.cloudvip.ha.plugins.module_utils._cloud_errors import PlanError
-from ansible_collections.cloudvip.ha.plugins.module_utils._peers import old_rules, peer_rules
+from ansible_collections.cloudvip.ha.plugins.module_utils._peers import peer_rules
 from ansible_collections.cloudvip.ha.plugins.module_utils._security_rules import SecurityRule
 from ansible_collections.cloudvip.ha.plugins.module_utils._security_rules import parse as read_rules
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines import ENGINES
@@ -185,17 +185,3 @@ def test_security_rules_for_corosync_or_vrrp_admit_only_members_of_the_same_secu
     assert {rule.peer for rule in rules} == {"self"}
     for direction in ("ingress", "egress"):
         assert {(r.protocol, r.ports) for r in rules if r.direction == direction} == needed
-
-
-def test_after_a_change_of_cluster_engine_only_the_old_engines_security_rules_are_removed() -> None:
-    shown = [
-        {**rule.shown(), "is_stateless": False} for rule in (SSH, *parse(peer_rules(ENGINES["pacemaker"].traffic)))
-    ]
-
-    assert old_rules(ENGINES["keepalived"].traffic, shown) == [
-        {**rule, "state": "absent"} for rule in peer_rules(ENGINES["pacemaker"].traffic)
-    ]
-    assert old_rules(ENGINES["pacemaker"].traffic, shown) == []
-    assert old_rules(ENGINES["external"].traffic, shown) == [
-        {**rule, "state": "absent"} for rule in peer_rules(ENGINES["pacemaker"].traffic)
-    ]

@@ -11,7 +11,6 @@ from ansible_collections.cloudvip.ha.plugins.module_utils._oci.name_clashes impo
     group_problems,
     is_own,
     policy_problems,
-    route_problems,
     security_problems,
 )
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.permissions import FEATURES, statements
@@ -105,28 +104,3 @@ def test_vnics_are_removed_only_from_the_clusters_own_security_group() -> None:
     assert security_problems("g", {**theirs, "rules": peer_rules(ENGINES["keepalived"].traffic)}, after) == []
     (problem,) = security_problems("g", theirs, after)
     assert "somebody else has made it, and would lose 1 VNICs from it, db." in problem
-
-
-@pytest.mark.parametrize(
-    ("target", "description", "refused"),
-    [
-        ("ip-web", "by hand", False),
-        ("ip-gone", "web-shop", False),
-        ("ip-gone", "web-old", False),
-        ("ocid1.internetgateway.x", None, True),
-    ],
-)
-def test_a_foreign_route_rule_is_refused_instead_of_redirected_to_the_vip(
-    target: str, description: str | None, refused: bool
-) -> None:
-    route = {"route_table_id": "table", "destination": "0.0.0.0/0"}
-    vips: list[dict[str, Any]] = [
-        {"name": "shop", "display_name": "web-shop", "state": "present", "routes": [route]},
-        {"name": "old", "display_name": "web-old", "state": "absent", "routes": []},
-    ]
-    tables = {"table": {"0.0.0.0/0": {"private_ip_id": target, "description": description}}}
-
-    problems = route_problems(vips, {"192.0.2.50": {"id": "ip-web"}}, tables)
-
-    assert bool(problems) is refused
-    assert all("change its description to 'web-shop'" in problem for problem in problems)

@@ -9,8 +9,8 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.site import sit
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.secret_values import secret_values
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._bug_report.variables import redacted
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.resources import pacemaker_resources
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.review import vip_model, vip_problems
 
+from tests.unit.plugins.models import vip_model, vip_problems
 from tests.unit.plugins.module_utils.test_l2 import DEFAULT, address, gather, link
 from tests.unit.plugins.plugin_utils._model.test_ordinary_hosts import facts, inputs
 

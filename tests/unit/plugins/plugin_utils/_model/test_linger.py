@@ -2,8 +2,8 @@
 """Which groups linger (the old holder keeps answering during a planned move), and which interfaces get strict ARP."""
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.review import vip_model
 
+from tests.unit.plugins.models import vip_model
 from tests.unit.plugins.plugin_utils._model.test_ordinary_hosts import DMZ, WEB, inputs
 
 VIPS = [WEB, {**DMZ, "group": "dmz"}]

@@ -9,14 +9,11 @@ from typing import Any
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.clusters import cluster_of
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.review import (
-    vip_model,
-    vip_problems,
-    virtual_routers,
-)
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.review import virtual_routers
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.settings import VARIABLES
 
 from tests.unit.interpreter import ROOT
+from tests.unit.plugins.models import vip_model, vip_problems
 
 NODES = ["vr1", "vr2", "vr3"]
 SUBNETS = {

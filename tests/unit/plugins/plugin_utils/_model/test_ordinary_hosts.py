@@ -3,7 +3,8 @@
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.config import agent_config
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.review import vip_model, vip_problems
+
+from tests.unit.plugins.models import vip_model, vip_problems
 
 WEB = {"name": "web", "address": "10.0.1.50/24"}
 SECOND = {"name": "second", "address": "10.0.9.50/24"}

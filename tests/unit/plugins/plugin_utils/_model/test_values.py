@@ -7,7 +7,8 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.review import vip_model, vip_problems
+
+from tests.unit.plugins.models import vip_model, vip_problems
 
 NODES = ["web1.example.com", "web2.example.com"]
 SHOP = {"name": "shop", "address": "192.0.2.50", "prefix": 24}

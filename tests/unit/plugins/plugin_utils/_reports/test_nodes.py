@@ -3,18 +3,16 @@
 
 from __future__ import annotations
 
-import json
 from typing import Any
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.nodes import (
-    checks_report,
     doctor_awaited,
     doctor_report,
-    update_order,
-    vip_disagreements,
+    least_serving_first,
     vip_unsettled,
 )
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.verdict import split_groups
 
 from tests.unit.plugins.plugin_utils._agent.test_config import MODEL, NODES, VIPS, vnic
 
@@ -49,7 +47,7 @@ def status(node: str, holder: str | None) -> dict[str, Any]:
 
 @pytest.mark.parametrize("holder", NODES)
 def test_nodes_that_agree_on_the_holder_report_no_problems(holder: str) -> None:
-    assert vip_disagreements({node: status(node, holder) for node in NODES}, MODEL) == []
+    assert not any(vip_unsettled(status(node, holder), MODEL, node) for node in NODES)
 
 
 def changed(node: str, holder: str | None, **values: Any) -> list[str]:
@@ -84,7 +82,7 @@ def test_a_vip_is_reported_if_the_node_state_the_linux_interface_and_the_cloud_d
 def test_with_external_leader_election_a_vip_group_that_no_node_holds_is_not_an_error() -> None:
     external = {**MODEL, "engine": "external"}
 
-    assert vip_disagreements({node: status(node, None) for node in NODES}, external) == []
+    assert not any(vip_unsettled(status(node, None), external, node) for node in NODES)
 
 
 @pytest.mark.parametrize(("group", "named"), [("main", "10.0.0.9"), ("old", "10.0.0.9 of group old")])
@@ -114,7 +112,7 @@ def test_a_vip_group_split_over_two_nodes_is_a_problem_even_if_each_nodes_status
     )
     second["groups"]["main"]["claimed_revision"] = "r1"
 
-    assert vip_disagreements({"vr1": first, "vr2": second}, MODEL) == [
+    assert list(split_groups({"vr1": first, "vr2": second})) == [
         "group main is on more than one node: vr1 has 172.20.136.140; vr2 has 10.0.0.4"
     ]
 
@@ -170,24 +168,8 @@ def test_temporary_doctor_failures_are_not_waited_out_while_another_node_has_a_p
     assert doctor_awaited({"n1": [], "n2": []}) == ""
 
 
-def test_a_failing_health_check_refuses_the_run_on_the_vip_holder_and_only_warns_on_a_standby() -> None:
-    reason = "port 80 of 127.0.0.1: Connection refused"
-    holder, standby = (json.dumps({"failing": {"web": reason}, "serves": groups}) for groups in (["main"], []))
-
-    refusal = checks_report(holder, "n1", serving=True)
-
-    assert f"cloudvip_checks: web fails on n1: {reason}" in refusal
-    assert "n1 serves main" in refusal
-    assert checks_report(standby, "n2", serving=True) == checks_report(holder, "n1", serving=False) == ""
-    assert "n2 cannot hold a group" in checks_report(standby, "n2", serving=False)
-    assert checks_report('{"failing": {}, "serves": ["main"]}', "n1", serving=True) == ""
-    assert checks_report("", "n1", serving=True) == ""
-
-
 def test_the_update_order_puts_the_node_that_holds_the_vips_last() -> None:
-    hostvars = {node: {"asked": {"stdout": json.dumps(status(node, NODES[0]))}} for node in NODES}
-
-    assert update_order(NODES, hostvars, "asked") == [*NODES[1:], NODES[0]]
+    assert least_serving_first({node: status(node, NODES[0]) for node in NODES}) == [*NODES[1:], NODES[0]]
 
 
 def test_an_owners_address_that_the_cloud_does_not_deliver_gets_a_remedy() -> None:

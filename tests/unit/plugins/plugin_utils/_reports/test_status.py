@@ -6,7 +6,8 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.status import cluster_status
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.statuses import ClusterStatuses
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.verdict import all_is_well, judge, tables
 
 
 def vip(**values: Any) -> dict[str, Any]:
@@ -35,14 +36,21 @@ def node(*vips: dict[str, Any], **values: Any) -> dict[str, Any]:
         "groups": {"main": {"vips": list(vips)}},
         **values,
     }
-    return {"cloudvip_cluster": "web", "cloudvip_nodes": [], "answer": {"rc": 0, "stdout": json.dumps(status)}}
+    return {"rc": 0, "stdout": json.dumps(status)}
+
+
+def lines_of(**answers):
+    cluster = ClusterStatuses("web", list(answers))
+    for name, answer in answers.items():
+        cluster.add_result(name, answer)
+    return [*tables([cluster]), *(judge(cluster).lines() or all_is_well([cluster]))]
 
 
 HOLDER = node(vip(claimed=True, claimed_seconds_ago=10800, local="here", cloud="here"))
 
 
 def test_a_healthy_cluster_shows_its_table_and_one_all_is_well_line() -> None:
-    assert cluster_status(["web1", "web2"], {"web1": HOLDER, "web2": node(vip())}, "answer") == [
+    assert lines_of(web1=HOLDER, web2=node(vip())) == [
         "CLUSTER  VIP   ADDRESS     NODE  SINCE",
         "web      shop  192.0.2.50  web1  3 h",
         "All is well: each node would take over.",
@@ -59,15 +67,15 @@ def test_a_node_that_has_missed_a_change_is_reported_as_out_of_date() -> None:
         "web3": having("new"),
     }
 
-    assert cluster_status(nodes, nodes, "answer")[2:] == [
+    assert lines_of(**nodes)[2:] == [
         "web2: would not take over: out of date: it has missed a change that is in force on web1",
         "  -> run site.yml",
     ]
-    assert cluster_status(["web1", "web3"], nodes, "answer")[2:] == ["All is well: each node would take over."]
+    assert lines_of(web1=nodes["web1"], web3=nodes["web3"])[2:] == ["All is well: each node would take over."]
 
 
 def test_a_vip_that_nobody_serves_is_shown() -> None:
-    lines = cluster_status(["web1"], {"web1": node(vip(cloud_node=None))}, "answer")
+    lines = lines_of(web1=node(vip(cloud_node=None)))
 
     assert lines[1].split() == ["web", "shop", "192.0.2.50", "nobody"]
     assert lines[2:] == [

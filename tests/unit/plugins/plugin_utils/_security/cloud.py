@@ -12,12 +12,12 @@ from ansible_collections.cloudvip.ha.plugins.module_utils._cloud.rule_sets impor
     RuleSet,
     security_view,
 )
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.review import vip_model
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.statuses import ClusterStatuses
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.verdict import ALL_IS_WELL, judge, report
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._security import notices
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._security.links import SecurityView, describe
 
+from tests.unit.plugins.models import vip_model
 from tests.unit.plugins.plugin_utils._reports.test_verdict import node
 
 WORLD, VENDOR, CUSTOMER, SECOND = "0.0.0.0/0", "172.20.0.0/24", "172.16.1.0/24", "172.16.2.0/24"

@@ -1,0 +1,6 @@
+---
+removed_features:
+  - The filters that printed a deprecation warning are gone. If a play of yours used one, import the playbook or the role that does its job.
+    The role ``node`` builds and checks the model (``vip_model``, ``vip_problems``); ``status.yml``, ``history.yml`` and
+    ``cloudvip status --json`` report (``cluster_status``, ``vip_holders``, ``cluster_history``); the roles ``oci`` and ``openstack`` make the
+    clouds' objects (``oci_*``, ``openstack_*``); the roles ``pacemaker``, ``keepalived`` and ``vip_agent`` write the nodes' configuration.
