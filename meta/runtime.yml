@@ -20,7 +20,6 @@ action_groups:
     - oci_network_security_group_info
     - oci_policy
     - oci_policy_info
-    - oci_preview
     - oci_private_ip
     - oci_private_ip_info
     - oci_public_ip

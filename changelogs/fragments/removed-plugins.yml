@@ -4,3 +4,4 @@ removed_features:
     The role ``node`` builds and checks the model (``vip_model``, ``vip_problems``); ``status.yml``, ``history.yml`` and
     ``cloudvip status --json`` report (``cluster_status``, ``vip_holders``, ``cluster_history``); the roles ``oci`` and ``openstack`` make the
     clouds' objects (``oci_*``, ``openstack_*``); the roles ``pacemaker``, ``keepalived`` and ``vip_agent`` write the nodes' configuration.
+  - The module ``oci_preview`` is gone. Run the modules themselves with ``check_mode`` set to true.

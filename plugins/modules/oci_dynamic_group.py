@@ -136,17 +136,88 @@ dynamic_group:
 """
 
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
+from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._oci import session, work
-from ..module_utils._oci.work.dynamic_group import DEFINITION
+from ..module_utils._cloud.steps import converge
+from ..module_utils._cloud_errors import fail_on_error
+from ..module_utils._oci import session
+from ..module_utils._oci.dynamic_group import (
+    DEFAULT_DOMAIN,
+    compartment_rule,
+    instances_rule,
+    is_default,
+    same_rule,
+    tag_rule,
+)
+from ..module_utils._oci.errors import PlanError
+from ..module_utils._oci.iam_object import IamObjectRequest, plan
 from ..module_utils._unexpected import run_module
+
+_MEMBERS = ("instance_ids", "member_compartment_id", "member_tag", "matching_rule")
+
+_TAG = {name: {"type": "str", "required": True, "no_log": False} for name in ("namespace", "key", "value")}
+
+
+def rule_of(params: Mapping[str, Any]) -> str:
+    """Return the matching rule that the module's options describe. Raises PlanError."""
+    problems = []
+    if params["instance_ids"] == []:
+        problems.append("instance_ids = []: expected at least one instance OCID")
+    for name in ("member_compartment_id", "matching_rule"):
+        if params[name] is not None and not params[name].strip():
+            problems.append(f"{name} = {params[name]!r}: expected a text that is not empty")
+    for key, value in (params["member_tag"] or {}).items():
+        # A matching rule cannot contain an empty value or a quote.
+        if not value.strip() or "'" in value:
+            problems.append(f"member_tag.{key} = {value!r}: expected a text that is not empty and has no quotes")
+    if problems:
+        raise PlanError(problems)
+    if params["instance_ids"]:
+        return instances_rule(params["instance_ids"])
+    if params["member_compartment_id"]:
+        return compartment_rule(params["member_compartment_id"])
+    return tag_rule(params["member_tag"]) if params["member_tag"] else str(params["matching_rule"])
+
+
+def run(module: AnsibleModule, connect: Callable[[AnsibleModule], session.OciSession]) -> dict[str, Any]:
+    """Create, change or delete the dynamic group."""
+    params = module.params
+    rule = rule_of(params) if params["state"] == "present" else None
+    cloud = connect(module)
+    groups = cloud.identity.dynamic_groups(params["compartment_id"] or cloud.tenancy_id, params["domain"])
+    fields = {"description": params["description"], "matching_rule": rule}
+    same = {"matching_rule": same_rule}
+    request = IamObjectRequest("dynamic group", params["name"], params["state"], fields, same, ignores_case=True)
+    done = converge(
+        lambda: plan(groups, request, groups.find(request.name)), cloud.retry, module.check_mode
+    ).result_under("dynamic_group")
+    if done["dynamic_group"]:
+        done["dynamic_group"]["domain"] = DEFAULT_DOMAIN if is_default(params["domain"]) else params["domain"]
+    return done
 
 
 def main(connect: Callable[[AnsibleModule], session.OciSession] = session.connect) -> None:
-    work.main(DEFINITION, connect)
+    module = AnsibleModule(
+        argument_spec=session.argument_spec(
+            name={"type": "str", "required": True},
+            state={"type": "str", "choices": ["present", "absent"], "default": "present"},
+            instance_ids={"type": "list", "elements": "str"},
+            member_compartment_id={"type": "str"},
+            member_tag={"type": "dict", "options": _TAG},
+            matching_rule={"type": "str"},
+            description={"type": "str"},
+            compartment_id={"type": "str"},
+            domain={"type": "str"},
+        ),
+        mutually_exclusive=[_MEMBERS],
+        required_if=[("state", "present", _MEMBERS, True)],
+        supports_check_mode=True,
+    )
+    with fail_on_error(module):
+        module.exit_json(**run(module, connect))
 
 
 if __name__ == "__main__":

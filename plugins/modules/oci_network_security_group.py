@@ -123,16 +123,68 @@ network_security_group:
 
 
 from collections.abc import Callable
+from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._oci import session, work
-from ..module_utils._oci.work.network_security_group import DEFINITION
+from ..module_utils._cloud.security_group import SecurityGroupRequest, plan_group, shown
+from ..module_utils._cloud.steps import Plan, converge
+from ..module_utils._cloud_errors import fail_on_error
+from ..module_utils._oci import session
+from ..module_utils._oci.errors import ModuleError
+from ..module_utils._oci.network_security_group import MAX_RULES, OciSecurityGroups
+from ..module_utils._oci.security import rule_of
+from ..module_utils._security_rules import OPTIONS
 from ..module_utils._unexpected import run_module
 
 
+def run(module: AnsibleModule, connect: Callable[[AnsibleModule], session.OciSession]) -> dict[str, Any]:
+    """Create, change or delete the security group, with its rules and VNICs."""
+    params = module.params
+    name, compartment_id, vnic_ids = params["name"], params["compartment_id"], params["vnic_ids"]
+    request = SecurityGroupRequest.of(params, vnic_ids, MAX_RULES, rule_of)
+    cloud = connect(module)
+    if not (params["vcn_id"] or params["subnet_id"] or vnic_ids):
+        raise ModuleError("vnic_ids = []: expected at least one VNIC where neither vcn_id nor subnet_id is given")
+    vcn_id = (
+        params["vcn_id"]
+        or cloud.network.subnet(params["subnet_id"] or cloud.network.vnic(vnic_ids[0]).subnet_id).vcn_id
+    )
+
+    def make() -> Plan:
+        found = cloud.security.groups(compartment_id, vcn_id, name)
+        plan = plan_group(OciSecurityGroups(cloud, compartment_id, vcn_id), request, found)
+        before = shown(found[0].rules.values(), found[0].members, "vnic_ids") if found else {}
+        others = [vnic_id for vnic_id in before.get("vnic_ids", ()) if vnic_id not in (vnic_ids or ())]
+        if others and not request.is_wanted:
+            also = ", ".join(others)
+            plan.problems.append(f"name = {name!r}: expected only VNICs of vnic_ids in it; there are also {also}")
+        after = plan.result and shown(plan.result["rules"], plan.result["members"], "vnic_ids")
+        plan.diff = {"before": before, "after": after}
+        plan.result = after and {"id": plan.result["id"], "name": name, "vcn_id": vcn_id, **after}
+        return plan
+
+    return converge(make, cloud.retry, module.check_mode).result_under("network_security_group")
+
+
 def main(connect: Callable[[AnsibleModule], session.OciSession] = session.connect) -> None:
-    work.main(DEFINITION, connect)
+    module = AnsibleModule(
+        argument_spec=session.argument_spec(
+            name={"type": "str", "required": True},
+            compartment_id={"type": "str", "required": True},
+            vcn_id={"type": "str"},
+            subnet_id={"type": "str"},
+            state={"type": "str", "choices": ["present", "absent"], "default": "present"},
+            rules={"type": "list", "elements": "dict", "options": OPTIONS},
+            purge_rules={"type": "bool", "default": True},
+            vnic_ids={"type": "list", "elements": "str"},
+        ),
+        mutually_exclusive=[("vcn_id", "subnet_id")],
+        required_one_of=[("vcn_id", "subnet_id", "vnic_ids")],
+        supports_check_mode=True,
+    )
+    with fail_on_error(module):
+        module.exit_json(**run(module, connect))
 
 
 if __name__ == "__main__":

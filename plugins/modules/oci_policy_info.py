@@ -89,16 +89,50 @@ missing_permissions:
 """
 
 from collections.abc import Callable
+from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._oci import session, work
-from ..module_utils._oci.work.policy_info import DEFINITION
+from ..module_utils._cloud_errors import fail_on_error
+from ..module_utils._oci import session
+from ..module_utils._oci.errors import PlanError
+from ..module_utils._oci.granted import missing
+from ..module_utils._oci.iam_object import read
+from ..module_utils._oci.permissions import PERMISSIONS
 from ..module_utils._unexpected import run_module
 
 
+def run(module: AnsibleModule, connect: Callable[[AnsibleModule], session.OciSession]) -> dict[str, Any]:
+    """Return the compartment's policies and, if requested, the needed permissions that no policy grants."""
+    params = module.params
+    unknown = [p for p in params["needed_permissions"] or () if p not in PERMISSIONS]
+    if unknown:
+        known = ", ".join(sorted(PERMISSIONS))
+        raise PlanError([f"needed_permissions: {p!r}: expected one of {known}" for p in unknown])
+    identity = connect(module).identity
+    found = read(identity.policies(params["compartment_id"]), params["name"])
+    answer: dict[str, Any] = {"policies": [{"id": p.id, "name": p.name, **p.fields} for p in found]}
+    if params["needed_permissions"] is not None:
+        keys = ("compartment_id", "dynamic_group_id", "dynamic_group_name", "needed_permissions")
+        answer["missing_permissions"] = missing(identity, *(params[key] for key in keys))
+    return {"changed": False, **answer}
+
+
 def main(connect: Callable[[AnsibleModule], session.OciSession] = session.connect) -> None:
-    work.main(DEFINITION, connect)
+    module = AnsibleModule(
+        argument_spec=session.argument_spec(
+            compartment_id={"type": "str", "required": True},
+            name={"type": "str"},
+            needed_permissions={"type": "list", "elements": "str"},
+            dynamic_group_id={"type": "str"},
+            dynamic_group_name={"type": "str"},
+        ),
+        required_together=[("needed_permissions", "dynamic_group_id")],
+        required_by={"dynamic_group_name": ["dynamic_group_id"]},
+        supports_check_mode=True,
+    )
+    with fail_on_error(module):
+        module.exit_json(**run(module, connect))
 
 
 if __name__ == "__main__":

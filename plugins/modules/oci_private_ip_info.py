@@ -111,16 +111,58 @@ private_ips:
 """
 
 from collections.abc import Callable
+from dataclasses import asdict
+from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._oci import session, work
-from ..module_utils._oci.work.private_ip_info import DEFINITION
+from ..module_utils._cloud_errors import fail_on_error
+from ..module_utils._oci import session
+from ..module_utils._oci.network import in_subnets, references
+from ..module_utils._oci.private_ip import canonical
+from ..module_utils._oci.records import PER_VNIC, family
 from ..module_utils._unexpected import run_module
 
 
+def run(module: AnsibleModule, connect: Callable[[AnsibleModule], session.OciSession]) -> dict[str, Any]:
+    """Return the matching private IPs and, if requested, the route rules and public IPs that point at them."""
+    params = module.params
+    wanted = None if params["addresses"] is None else canonical("addresses", params["addresses"])
+    network = connect(module).network
+    families = PER_VNIC if wanted is None else dict.fromkeys(family(address) for address in wanted)
+    vnic_ids = params["vnic_ids"] or []
+    if params["unassigned"]:
+        subnet_ids = dict.fromkeys(network.vnic(vnic_id).subnet_id for vnic_id in vnic_ids)
+        listed = in_subnets(network, subnet_ids, families, wanted or [])
+        found = [p for p in listed if p.vnic_id in (None, *vnic_ids)]
+    elif params["subnet_id"] is None:
+        found = [p for kind in families for v in vnic_ids for p in network.private_ips_of_vnic(v, kind)]
+    else:
+        found = in_subnets(network, [params["subnet_id"]], families, wanted or [])
+    found = [p for p in found if wanted is None or p.address in wanted]
+    shown = {p.address: p.shown() for p in found}
+    if params["references"]:
+        users = references(network, found)
+        for private_ip in found:
+            shown[private_ip.address]["references"] = [asdict(r) for r in users.get(private_ip.id, [])]
+    return {"changed": False, "private_ips": shown}
+
+
 def main(connect: Callable[[AnsibleModule], session.OciSession] = session.connect) -> None:
-    work.main(DEFINITION, connect)
+    module = AnsibleModule(
+        argument_spec=session.argument_spec(
+            subnet_id={"type": "str"},
+            vnic_ids={"type": "list", "elements": "str"},
+            unassigned={"type": "bool", "default": False},
+            addresses={"type": "list", "elements": "str"},
+            references={"type": "bool", "default": False},
+        ),
+        mutually_exclusive=[("subnet_id", "vnic_ids")],
+        required_one_of=[("subnet_id", "vnic_ids")],
+        supports_check_mode=True,
+    )
+    with fail_on_error(module):
+        module.exit_json(**run(module, connect))
 
 
 if __name__ == "__main__":

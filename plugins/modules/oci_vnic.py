@@ -52,16 +52,45 @@ vnics:
 
 
 from collections.abc import Callable
+from functools import partial
+from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._oci import session, work
-from ..module_utils._oci.work.vnic import DEFINITION
+from ..module_utils._cloud.steps import Plan, Step, converge
+from ..module_utils._cloud_errors import fail_on_error
+from ..module_utils._oci import session
 from ..module_utils._unexpected import run_module
 
 
+def run(module: AnsibleModule, connect: Callable[[AnsibleModule], session.OciSession]) -> dict[str, Any]:
+    """Switch the source/destination check of each VNIC on or off."""
+    wanted, cloud = {"skip_source_dest_check": module.params["skip_source_dest_check"]}, connect(module)
+
+    def plan() -> Plan:
+        vnics = [cloud.network.vnic(vnic_id) for vnic_id in dict.fromkeys(module.params["vnic_ids"])]
+        before = {vnic.id: {"skip_source_dest_check": vnic.skip_source_dest_check} for vnic in vnics}
+        steps = [
+            Step(vnic.id, before[vnic.id], wanted, partial(cloud.network.update_vnic, vnic, wanted))
+            for vnic in vnics
+            if before[vnic.id] != wanted
+        ]
+        result = {vnic.id: {"subnet_id": vnic.subnet_id, **wanted} for vnic in vnics}
+        return Plan(steps, result=result, diff={"before": before, "after": dict.fromkeys(before, wanted)})
+
+    return converge(plan, cloud.retry, module.check_mode).result_under("vnics", {})
+
+
 def main(connect: Callable[[AnsibleModule], session.OciSession] = session.connect) -> None:
-    work.main(DEFINITION, connect)
+    module = AnsibleModule(
+        argument_spec=session.argument_spec(
+            vnic_ids={"type": "list", "elements": "str", "required": True},
+            skip_source_dest_check={"type": "bool", "required": True},
+        ),
+        supports_check_mode=True,
+    )
+    with fail_on_error(module):
+        module.exit_json(**run(module, connect))
 
 
 if __name__ == "__main__":

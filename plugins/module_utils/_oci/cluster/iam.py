@@ -14,10 +14,10 @@ from ..._cloud.steps import Plan
 from .. import iam_object
 from ..caller import none_if_not_found
 from ..dynamic_group import DynamicGroup, instances_rule, same_rule
+from ..granted import missing
 from ..name_clashes import GROUP_DESCRIPTION, POLICY_DESCRIPTION, group_problems, policy_problems
 from ..permissions import features_of, needed_for, statements
 from ..policy import IamPolicy, same_statements
-from ..work.policy_info import missing
 from .snapshot import TenancySnapshot
 
 T = TypeVar("T", DynamicGroup, IamPolicy)
