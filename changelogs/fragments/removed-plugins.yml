@@ -5,3 +5,4 @@ removed_features:
     ``cloudvip status --json`` report (``cluster_status``, ``vip_holders``, ``cluster_history``); the roles ``oci`` and ``openstack`` make the
     clouds' objects (``oci_*``, ``openstack_*``); the roles ``pacemaker``, ``keepalived`` and ``vip_agent`` write the nodes' configuration.
   - The module ``oci_preview`` is gone. Run the modules themselves with ``check_mode`` set to true.
+  - '``update.yml`` and ``drill.yml`` refuse nodes with cloudvip 0.3.0 or older. ``status.yml`` judges none with 0.2.0 or older. Run ``site.yml``.'

@@ -12,35 +12,6 @@
 - name: Hand over the node's VIP groups and services to other nodes
   when: not ansible_check_mode
   block:
-    # Only needed if the node's agent is too old to have `cloudvip maintenance`, which moves the groups itself.
-    - name: Move the node's VIP groups to other nodes
-      ansible.builtin.command:
-        argv: "{{ handover_planned.move }}"
-      register: handover_moved
-      changed_when: handover_moved.rc != 4
-      # Exit status 3 means that the move is still in progress, and 4 that it was refused.
-      failed_when: handover_moved.rc not in [0, 3, 4]
-      when: handover_planned.move | length > 0
-
-    # The refusal may be due to a problem of this node, or to a constraint that applies only while this node is in service.
-    - name: Continue after a refused move only if another node could take over
-      when: handover_moved.rc | default(0) == 4
-      block:
-        - name: Read the other nodes' status
-          cloudvip.ha.call:
-            function: read_node_status
-            wait: 1
-          register: handover_obstacles
-          delegate_to: "{{ handover_node }}"
-          loop: "{{ handover_planned.nodes | difference([inventory_hostname]) }}"
-          loop_control:
-            loop_var: handover_node
-
-        - name: Fail if no other node could take over
-          ansible.builtin.fail:
-            msg: "{{ handover_moved.stderr }}"
-          when: handover_obstacles.results | rejectattr('obstacle') | list | length == 0
-
     - name: Take the node out of service
       ansible.builtin.command:
         argv: "{{ handover_planned.leave }}"

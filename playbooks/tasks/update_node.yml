@@ -37,10 +37,6 @@
     - name: Return the node to service
       when: not ansible_check_mode
       block:
-        - name: Check the node and start its engine, if its agent is too old to do so itself
-          ansible.builtin.include_tasks: return_old_agent.yml
-          when: handover_planned.by_steps
-
         - name: End the node's maintenance, if it passes the takeover checks
           ansible.builtin.command:
             argv: "{{ handover_planned.resume }}"
@@ -66,9 +62,7 @@
           {{ 'Nothing was touched.' if ansible_check_mode else update_advice }}
       vars:
         update_failed: "{{ ansible_failed_result.results | default([]) | select('failed') | first | default(ansible_failed_result) }}"
-        update_cause: >-
-          {{ inventory_hostname ~ ' has not joined its cluster' if update_joined | default({}) is failed else
-          update_failed.stderr | default('') or update_failed.msg | default('') }}
+        update_cause: "{{ update_failed.stderr | default('') or update_failed.msg | default('') }}"
         update_advice: >-
           {{ inventory_hostname }} is out of service, and the other nodes of cluster {{ cloudvip_cluster }} were left as they are.
-          {{ handover_planned.by_hand }}
+          Remove the cause. Then run this playbook again, or return the node to service: cloudvip maintenance off

@@ -24,33 +24,18 @@ class Range(NamedTuple):
 
 @dataclass(frozen=True)
 class Control:
-    """The commands with which playbooks make an engine move VIP groups. They may contain `{node}` and `{group}`.
+    """What playbooks have to know to take a node out of service, or to drill a failover.
 
-    :param leave: takes the node out of service, so that others take over its groups
-    :param resume: puts it back into service
     :param daemons: the units that may still run on a node that is out of service
     :param drill_units: the units that a drill stops or freezes
-    :param move: moves the group off a node whose agent is too old for `cloudvip move`
-    :param unpin: removes the constraint that `move` has left; empty if `move` leaves none
-    :param joined: succeeds once a restarted node has rejoined and may `resume`; empty if it need not wait
     :param can_choose_target: whether `cloudvip move --to` can choose the target node
     :param has_cib: whether pending starts and stops and their timeouts are read from the CIB, and not from systemd
     """
 
-    leave: tuple[str, ...]
-    resume: tuple[str, ...]
     daemons: tuple[str, ...]
     drill_units: tuple[str, ...]
-    move: tuple[str, ...]
-    unpin: tuple[str, ...] = ()
-    joined: tuple[str, ...] = ()
     can_choose_target: bool = False
     has_cib: bool = False
-
-
-def filled(command: tuple[str, ...], **names: str) -> list[str]:
-    """Return a `Control` command with `{node}` and `{group}` filled in."""
-    return [word.format(**names) for word in command]
 
 
 @dataclass(frozen=True)

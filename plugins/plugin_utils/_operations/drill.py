@@ -14,13 +14,13 @@ from typing import Any
 
 from .._clouds import CLOUDS, cloud_named
 from .._engines import engine_of, playbook_refusal
-from .._engines.record import Control, filled
+from .._engines.record import Control
 from .._reports import page as pages
 from .._reports.statuses import ClusterStatuses, examined_of
 from .._reports.takeover import Occasion, is_electable, is_withdrawn, ready_nodes, refusals, unseen_refusals
 from .._reports.verdict import node_problems
 from . import link_drill
-from .move import PROGRAM, can_move
+from .move import PROGRAM, outdated
 
 Answers = Mapping[str, Mapping[str, Any]]
 
@@ -35,9 +35,9 @@ _DESCRIPTIONS = {
 }
 REFUSED = "There can be no drill. Nothing was moved."
 _MOVES = ("move", "assumptions")
-# Seconds until a timer on the holder undoes a move or a fault. A fault must last longer than the 22 s in which the
-# profile `tolerant` detects a dead node.
-_MOVED, _BROKEN = 10, 30
+# Seconds until a timer on the holder undoes a fault. That must be longer than the 22 s in which the profile
+# `tolerant` detects a dead node.
+_BROKEN = 30
 _MAX_CONNECTIONS = 10_000
 
 
@@ -93,6 +93,8 @@ def drill_plan(
     engine, control = statuses[holder]["engine"], engine_of(statuses[holder]).control
     if control is None:
         return {"problems": ["somebody else's election decides where the VIPs are: have it choose another node"]}
+    if old := outdated(statuses):
+        return {"problems": [old]}
     if kind == "link":
         interface = interface or link_drill.interfaces_of(statuses[holder], group)[0]
     return {
@@ -110,16 +112,13 @@ def drill_plan(
         **({"connections": {"count": connections, "address": flows[0]}} if connections else {}),
         "services": _services(statuses[holder]),
         "has_cib": control.has_cib,
-        **(_link_fault(interface) if kind == "link" else _fault(kind, control, group, statuses[holder])),
+        **(_link_fault(interface) if kind == "link" else _fault(kind, control, group)),
     }
 
 
-def _fault(kind: str, control: Control, group: str, status: Mapping[str, Any]) -> dict[str, Any]:
+def _fault(kind: str, control: Control, group: str) -> dict[str, Any]:
     """Return the `command` that causes a move or a fault, and the `seconds` until the holder undoes it."""
-    return {
-        "command": _command(kind, control, group, status),
-        "seconds": _BROKEN if kind not in _MOVES else 0 if can_move(status) else _MOVED,
-    }
+    return {"command": _command(kind, control, group), "seconds": 0 if kind in _MOVES else _BROKEN}
 
 
 def _link_fault(interface: str) -> dict[str, Any]:
@@ -141,7 +140,7 @@ def _takeover_problems(cluster: ClusterStatuses, kind: str, group: str, holder: 
     if not ready_nodes(cluster, others, moved, occasion):
         heading = f"no node could take group {group} over from {holder}"
         return [". ".join([heading, *refusals(cluster, others, moved, occasion)])]
-    if kind in _MOVES and can_move(cluster.statuses[holder]):
+    if kind in _MOVES:
         return unseen_refusals(cluster, holder, [group])
     # Only `cloudvip move` skips nodes that cannot serve. Here the engine chooses, so every candidate must be able to.
     return refusals(cluster, (node for node in others if is_electable(cluster, node)), moved, occasion)
@@ -172,7 +171,7 @@ def _cluster(hosts: Sequence[str], hostvars: Answers, answers: str) -> ClusterSt
     return ClusterStatuses.of({host: hostvars[host].get(answers) or {} for host in hosts})
 
 
-def _command(kind: str, control: Control, group: str, status: Mapping[str, Any]) -> str:
+def _command(kind: str, control: Control, group: str) -> str:
     """Return the shell command that prints a timestamp and then causes the drill's move or fault on the holder.
 
     The command first starts a systemd timer that undoes the fault, because the node may be unreachable afterwards.
@@ -192,11 +191,8 @@ def _command(kind: str, control: Control, group: str, status: Mapping[str, Any])
     if kind == "reboot":
         # Delay the reboot by a second, so that the command's output reaches the controller.
         return f"{later(1, 'systemctl reboot')} && {now} --date='1 second'"
-    if can_move(status):
-        # A drill must not end the group's failback. The option came with the status key `failback`.
-        return f"{now} && {PROGRAM} move {group}" + (" --temporary" if "failback" in status["groups"][group] else "")
-    move, unpin = (" ".join(filled(command, group=group)) for command in (control.move, control.unpin))
-    return f"{later(_MOVED, unpin)} && {now} && {move}" if unpin else f"{now} && {move}"
+    # A drill must not end the group's failback.
+    return f"{now} && {PROGRAM} move {group} --temporary"
 
 
 def drill_result(

@@ -11,10 +11,10 @@ from typing import Any, NamedTuple
 from .._base.problems import RefusalError
 from .._base.rounds import pause, rounds
 from .._engines import engine_of
-from .._engines.record import Control, filled
+from .._engines.record import Control
 from .._engines.systemd import MAX_TIMEOUT, seconds
 from . import maintenance
-from .move import PROGRAM, can_move
+from .move import outdated
 
 Groups = Mapping[str, Mapping[str, Any]]
 Polls = Mapping[str, Mapping[str, Any]]
@@ -24,11 +24,8 @@ STALL_TIMEOUT = 60
 # Overall timeout of a handover, in seconds: enough to stop and start units that have no timeout of their own.
 OVERALL_TIMEOUT = 3 * MAX_TIMEOUT
 _SHORTEST_PAUSE = 1
-# Seconds to wait for `cloudvip move`. After that, the polling rounds report which service is slow.
-_MOVE_SECONDS = 15
 ROUNDS = rounds(OVERALL_TIMEOUT, _SHORTEST_PAUSE)
 _VERBS = {"start": "starting", "stop": "stopping", "promote": "being promoted", "demote": "being demoted"}
-_BY_HAND = "Remove the cause. Then run this playbook again, or return the node to service: cloudvip maintenance off"
 _RUNNING = ("active", "reloading")
 
 
@@ -48,10 +45,12 @@ class Round(NamedTuple):
 
 
 def control_of(node: str, status: Mapping[str, Any]) -> Control:
-    """Return the control commands of the node's engine. Raises RefusalError if playbooks cannot control that engine."""
+    """Return how playbooks control the node's engine. Raises RefusalError if they cannot."""
     control = engine_of(status).control
     if control is None:
         raise RefusalError(f"{node} has no engine that could hand its VIPs over. Run cloudvip doctor there.")
+    if old := outdated({node: status}):
+        raise RefusalError(old)
     return control
 
 
@@ -72,33 +71,15 @@ def plan(
     running = [unit for unit, state in units["states"].items() if state == "active"]
     enabled = list(units["started"])
     held = any(group["claimed"] for group in status["groups"].values())
-    planned = {
+    return {
         "nodes": list(order),
         "groups": status["groups"],
         "has_cib": control.has_cib,
+        "leave": [*maintenance.on(reason), *(["--prefer", target] if target else [])],
         "stop": _systemctl(disable=enabled, stop=running),
-        "by_steps": not maintenance.has_command(status),
+        "resume": list(maintenance.OFF),
         # A node that is already in maintenance and holds no group has nothing to hand over, and its engine may be down.
-        "awaits": held or not status.get("maintenance"),
-    }
-    if not planned["by_steps"]:
-        leave = [*maintenance.on(reason), *(["--prefer", target] if target else [])]
-        return {**planned, "move": [], "leave": leave, "resume": list(maintenance.OFF), "by_hand": _BY_HAND}
-    # An older agent has no maintenance command, so use the engine's commands. The oldest agent also lacks `cloudvip
-    # move`; the engine then moves the groups when the node leaves.
-    move = [PROGRAM, "move", *(["--to", target] if target else []), "--wait", str(_MOVE_SECONDS)]
-    resume = filled(control.resume, node=node)
-    by_hand = [["systemctl", "enable", "--now", *enabled], resume] if enabled else [resume]
-    return {
-        **planned,
-        "move": move if held and can_move(status) else [],
-        "leave": filled(control.leave, node=node),
-        "start": _systemctl(enable=enabled, start=running),
-        "joined": filled(control.joined, node=node),
-        "resume": resume,
-        "by_hand": "Run cloudvip doctor there. When it finds nothing but the cluster, run "
-        + " and, once the node has joined, ".join(map(" ".join, by_hand))
-        + ", and then this playbook again.",
+        "awaits": held or not status["maintenance"],
     }
 
 

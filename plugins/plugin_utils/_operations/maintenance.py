@@ -13,7 +13,7 @@ from .._base.values import switch
 from .._engines import playbook_refusal
 from .._reports.statuses import ClusterStatuses, Status
 from .._reports.takeover import Occasion, is_withdrawn, ready_nodes, refusals, unseen_refusals
-from .move import PROGRAM
+from .move import PROGRAM, outdated
 
 OFF = (PROGRAM, "maintenance", "off")
 # The maintenance reason that update.yml sets, and by which it recognises a node that an interrupted update left behind.
@@ -21,11 +21,6 @@ UPDATE = "update.yml"
 # The longest reason that `cloudvip maintenance on` accepts, in characters.
 _LONGEST_REASON = 200
 _EXAMPLE = """-e maintenance_node=NAME -e maintenance_state=on -e "maintenance_reason='new disk'\""""
-
-
-def has_command(status: Status) -> bool:
-    """Return whether a node's agent has `cloudvip maintenance`. Older agents lack the status key `maintenance`."""
-    return "maintenance" in status
 
 
 def reason_of(status: Status) -> str | None:
@@ -64,8 +59,8 @@ def check(cluster: ClusterStatuses, node: str, is_on: bool) -> None:
             f"{node} does not answer: {cluster.errors[node]}. A node stores its maintenance state itself; to work "
             "without one that is down, see cloudvip_absent_nodes. Nothing was touched."
         )
-    if not has_command(cluster.statuses[node]):
-        raise RefusalError(f"{node} has a cloudvip too old for maintenance. Run site.yml first. Nothing was touched.")
+    if old := outdated({node: cluster.statuses[node]}):
+        raise RefusalError(old)
     others = [name for name in cluster.nodes if name != node]
     # `cloudvip maintenance` on the node runs all other checks, and this one too if --limit excludes the other nodes.
     for group in cluster.statuses[node]["groups"] if is_on and others and not is_withdrawn(cluster, node) else ():

@@ -19,9 +19,10 @@ Answers = Mapping[str, Mapping[str, Any]]
 PROGRAM = "/usr/sbin/cloudvip"
 
 
-def can_move(status: Mapping[str, Any]) -> bool:
-    """Return whether a node's agent has `cloudvip move`. The status key `lingering` came with the same version."""
-    return all("lingering" in group for group in status["groups"].values())
+def outdated(statuses: Mapping[str, Mapping[str, Any]]) -> str:
+    """Return a refusal if a node's agent lacks the commands for moves and maintenance; else empty."""
+    old = ", ".join(node for node, status in statuses.items() if "maintenance" not in status)
+    return old and f"cloudvip is too old on {old}. Run site.yml first. Nothing was touched."
 
 
 def plan(
@@ -90,8 +91,8 @@ def _move(cluster: ClusterStatuses, group: str, holder: str, target: str, force:
     control = engine_of(statuses[holder]).control
     if control is None:
         raise RefusalError("Another program decides where the VIPs are: have it choose another node")
-    if old := [node for node, status in statuses.items() if not can_move(status)]:
-        raise RefusalError(f"{', '.join(old)}: expected the program of this version; run site.yml first")
+    if old := outdated(statuses):
+        raise RefusalError(old)
     electable = [node for node in statuses if group in statuses[node]["groups"] and is_electable(cluster, node)]
     return {
         "group": group,

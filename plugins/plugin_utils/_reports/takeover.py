@@ -252,7 +252,10 @@ def _lacked_like_the_holder(cluster: ClusterStatuses, node: str) -> set[str]:
 
 def _reported_objections(status: Status, group: str, excused: Collection[str] = ()) -> Iterator[Objection]:
     """Yield the objections that a node reports about the group, except those that concern only `excused` addresses."""
-    reported = status["reasons"] if "reasons" in status else list(_older_reasons(status))
+    if "reasons" not in status:
+        yield Objection("", "its cloudvip is too old to tell", _SITE)
+        return
+    reported = status["reasons"]
     for reason in reported:
         is_excused = set(reason.get("vips") or [""]) <= set(excused)
         if not is_excused and (not group or group in (reason.get("groups") or [group])):
@@ -261,11 +264,3 @@ def _reported_objections(status: Status, group: str, excused: Collection[str] = 
         yield Objection(NO_ENGINE, "has no engine set up to start a takeover", _SITE)
     elif not reported and not status.get("would_take_over", True):
         yield Objection("", "its verdict is unknown", "see cloudvip doctor there", True)
-
-
-def _older_reasons(status: Status) -> Iterator[dict[str, Any]]:
-    """Yield reasons from the status of an older agent, which reports its verdict in other keys than `reasons`."""
-    checks = [f"check {name} fails: {why}" for name, why in status.get("failing_checks", {}).items()]
-    for text in (*status.get("obstacles", ()), *checks, status.get("interfaces_problem"), status.get("engine_problem")):
-        if text:
-            yield {"kind": "", "text": text, "remedy": "", "temporary": True}

@@ -23,8 +23,8 @@ module = re.search(r"modules[.](\\w+)['\\"]", source)[1]
 arguments = json.loads(ast.literal_eval(re.search("'{{.ANSIBLE_MODULE_ARGS.*}}'", source)[0]))["ANSIBLE_MODULE_ARGS"]
 call, calls = " ".join(arguments.get("argv") or [module]), me.with_name("calls")
 holder = "a" if calls.read_text().count("a: handover_info") > 0 else "b"
-groups = {{"main": {{"claimed": me.name == holder, "lingering": None}}}}
-output = {{"status": {{"engine": "pacemaker", "groups": groups, "would_take_over": True}}, "doctor": []}}
+groups = {{"main": {{"claimed": me.name == holder}}}}
+output = {{"status": {{"engine": "pacemaker", "reasons": [], "maintenance": None, "groups": groups}}}}
 with calls.open("a") as file:
     print(f"{{me.name}}: {{call}}", file=file)
 print(json.dumps({{
@@ -56,57 +56,38 @@ def update(tmp_path, node=NODE):
     )
 
 
-def test_a_node_whose_doctor_crashes_stays_out_of_service(tmp_path):
-    crash = '**({{"rc": 1, "stdout": "", "stderr": "cloudvip: unexpected KeyError"}} if "doctor" in call else {{}}),'
+def test_a_node_that_refuses_to_end_its_maintenance_stays_out_of_service(tmp_path):
+    refusal = '**({{"rc": 4, "failed": True, "stderr": "ens5 is missing"}} if call.endswith(" off") else {{}}),'
 
-    played = update(tmp_path, NODE.replace("\n}}))", crash + "\n}}))"))
+    played = update(tmp_path, NODE.replace("\n}}))", refusal + "\n}}))"))
 
     assert not played.good
-    assert "cloudvip: unexpected KeyError" in played.output
-    assert "systemctl start" not in (tmp_path / "calls").read_text()
+    assert "ens5 is missing. b is out of service" in played.output
 
 
-def test_an_update_stops_corosync_after_the_vips_have_moved_and_restarts_it_only_after_doctor_has_run(tmp_path):
+def test_an_update_stops_corosync_after_the_vips_have_moved_and_then_ends_the_maintenance(tmp_path):
     played = update(tmp_path)
 
     assert played.good, played.output
     assert (tmp_path / "calls").read_text().replace("b: ", "").splitlines() == [
         "/usr/sbin/cloudvip status --json",
         "node_info",
-        "/usr/sbin/cloudvip move --to a --wait 15",
-        "crm_standby --node b --update on",
+        "/usr/sbin/cloudvip maintenance on --reason=update.yml --prefer a",
         *["a: handover_info", "handover_info", "c: handover_info"] * 2,
         "systemctl disable corosync.service",
         "systemctl stop corosync.service",
         "apt",
         # This command checks whether a reboot is required.
         "command",
-        "/usr/sbin/cloudvip doctor --json",
-        "systemctl enable corosync.service",
-        "systemctl start corosync.service",
-        "cibadmin --query --xpath //node_state[@uname='b'][@join='member']",
-        "crm_standby --node b --delete",
+        "/usr/sbin/cloudvip maintenance off",
         "/usr/sbin/cloudvip status --json",
     ]
 
 
-def test_a_node_is_in_maintenance_while_its_engine_is_stopped_for_the_update(tmp_path):
-    played = update(tmp_path, NODE.replace('"groups": groups, "would', '"maintenance": None, "groups": groups, "would'))
-
-    assert played.good, played.output
-    calls = (tmp_path / "calls").read_text().replace("b: ", "").splitlines()
-    assert [call for call in calls if " " in call and "status" not in call and "handover_info" not in call] == [
-        "/usr/sbin/cloudvip maintenance on --reason=update.yml --prefer a",
-        "systemctl disable corosync.service",
-        "systemctl stop corosync.service",
-        "/usr/sbin/cloudvip maintenance off",
-    ]
-
-
 def test_a_node_that_an_interrupted_update_has_left_in_maintenance_waits_for_no_handover(tmp_path):
-    left = '"maintenance": {{"reason": "update.yml"}}, "groups": {{}}, "would'
+    left = '"maintenance": {{"reason": "update.yml"}}, "groups": {{}}'
 
-    played = update(tmp_path, NODE.replace('"groups": groups, "would', left))
+    played = update(tmp_path, NODE.replace('"maintenance": None, "groups": groups', left))
 
     assert played.good, played.output
     assert "handover_info" not in (tmp_path / "calls").read_text()

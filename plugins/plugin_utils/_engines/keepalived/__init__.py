@@ -20,13 +20,10 @@ ENGINE = EngineRecord(
         "keepalived_preempt_delay": Range(0, 1000, "seconds"),
     },
     control=Control(
-        leave=("systemctl", "disable", "--now", "keepalived.service"),
-        resume=("systemctl", "enable", "--now", "keepalived.service"),
         daemons=("cloudvip-vrrp.service",),
         # A drill spares cloudvip-vrrp.service, which reads keepalived's state changes: systemd would restart it, and it
         # would claim the group back.
         drill_units=("keepalived",),
-        move=("systemctl", "restart", "keepalived"),
     ),
     check_user="keepalived_script",
     has_virtual_routers=True,

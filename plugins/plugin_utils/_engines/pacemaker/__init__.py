@@ -7,8 +7,6 @@ from ....module_utils._peers import COROSYNC
 from ..record import Control, EngineRecord, Range
 from .resources import object_ids
 
-_RESOURCE = ("crm_resource", "--resource", "cloudvip-{group}")
-
 ENGINE = EngineRecord(
     units=("corosync.service", "pacemaker.service"),
     traffic=(COROSYNC,),
@@ -20,14 +18,8 @@ ENGINE = EngineRecord(
         "pacemaker_dc_deadtime": Range(1, 900, "seconds"),
     },
     control=Control(
-        leave=("crm_standby", "--node", "{node}", "--update", "on"),
-        resume=("crm_standby", "--node", "{node}", "--delete"),
         daemons=("pacemaker.service", "corosync-qdevice.service", "corosync.service"),
         drill_units=("corosync", "pacemaker"),
-        move=(*_RESOURCE, "--move", "--lifetime=PT10M"),
-        unpin=(*_RESOURCE, "--clear"),
-        # Until a node has joined, it changes only its local copy of the CIB, which the cluster's copy then overwrites.
-        joined=("cibadmin", "--query", "--xpath", "//node_state[@uname='{node}'][@join='member']"),
         can_choose_target=True,
         has_cib=True,
     ),

@@ -10,6 +10,8 @@ import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._operations.drill import drill_plan, drill_result
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports import page
 
+from tests.unit.plugins.plugin_utils._reports.test_verdict import readiness
+
 BEGAN = 1_700_000_000.0
 VIP = {"name": "shop", "address": "192.0.2.50"}
 
@@ -22,9 +24,7 @@ def node(
     held = {**VIP, "cloud": "here", "local": "here", "pending": None}
     said = {
         "engine": engine,
-        "failing_checks": {},
-        "obstacles": [],
-        "would_take_over": not values.get("obstacles"),
+        **readiness(values.pop("obstacle", "")),
         "groups": {
             g: {"claimed": g in holds, "vips": [{**(held if g in holds else vip), "claimed": g in holds}]}
             for g in ("main", "db")
@@ -46,16 +46,7 @@ def test_the_default_failover_drill_is_a_planned_move_of_the_vip_group() -> None
 
     assert planned["problems"] == []
     assert (planned["cluster"], planned["holder"], planned["pinged"]) == ("web", "a", {"192.0.2.50": "shop"})
-    assert "crm_resource --resource cloudvip-main --move" in planned["command"]
-
-
-@pytest.mark.parametrize(("more", "option"), [({}, ""), ({"failback": None}, " --temporary")])
-def test_a_failover_drill_uses_cloudvip_move_if_the_agent_has_it_and_does_not_disable_failback(more, option):
-    groups = {"main": {"claimed": True, "lingering": None, "vips": [], **more}}
-
-    planned = plan({"a": node(groups=groups), "b": node()})
-
-    assert planned["command"].endswith(f"&& /usr/sbin/cloudvip move main{option}")
+    assert planned["command"].endswith("&& /usr/sbin/cloudvip move main --temporary")
 
 
 def test_a_failover_drill_also_pings_the_given_hosts_behind_a_router_cluster() -> None:
@@ -70,7 +61,6 @@ def test_a_failover_drill_also_pings_the_given_hosts_behind_a_router_cluster() -
 @pytest.mark.parametrize(
     ("kind", "mended"),
     [
-        ("move", "--clear"),
         ("stop", "systemctl stop corosync pacemaker; systemctl start corosync pacemaker'"),
         ("freeze", "--signal=CONT corosync pacemaker"),
     ],
@@ -105,8 +95,7 @@ def test_a_drill_stops_or_freezes_only_keepalived_and_not_the_service_that_relea
         ({"a": node(), "b": node()}, {}, "no node holds a VIP"),
         ({"a": node(holds=("main",), engine="external"), "b": node()}, {}, "somebody else's election decides"),
         ({**PAIR, "c": {"cloudvip_cluster": "web"}}, {}, "c would not take over: it does not answer"),
-        ({**PAIR, "b": node(obstacles=["it is in standby"])}, {}, "no node could take group main over from a"),
-        ({**PAIR, "b": node(failing_checks={"web": "no"})}, {}, "no node could take group main over from a"),
+        ({**PAIR, "b": node(obstacle="it is in standby")}, {}, "no node could take group main over from a"),
     ],
 )
 def test_invalid_drill_options_or_a_cluster_that_cannot_fail_over_are_refused(
@@ -151,7 +140,7 @@ def test_the_drill_reports_timeline_shows_the_new_vip_holder_from_the_end_of_the
 def test_a_failover_drill_fails_if_pings_never_resume_the_vips_stay_or_a_node_cannot_take_over() -> None:
     assert not judged((0.1, None))["well"]
     assert judged(holder="a")["problems"] == ["group main is on a, where it was"]
-    assert "a: would not take over: banned" in judged(obstacles=["banned"])["problems"]
+    assert "a: would not take over: banned" in judged(obstacle="banned")["problems"]
 
 
 def test_a_failed_drill_shows_the_error_that_the_standby_logged_when_taking_the_vips() -> None:

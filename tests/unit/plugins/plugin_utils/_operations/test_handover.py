@@ -81,37 +81,21 @@ def test_the_wait_for_a_takeover_lasts_until_the_overall_timeout_while_services_
     assert last.overdue
 
 
-def planned(name, engine="pacemaker", started=(), keys=None, **more):
-    keys = {"lingering": None} if keys is None else keys
-    status = {"engine": engine, "groups": {"main": {"claimed": True, **keys}, "db": {"claimed": False, **keys}}, **more}
-    units = {"states": {"a.service": "active", "b.service": "inactive"}, "started": started}
-    return plan(name, ["n1", "n2", "n3"], status, units, "update.yml")
+def planned(name, engine="pacemaker", maintenance=None):
+    status = {"engine": engine, "groups": {"main": {"claimed": True}}, "maintenance": maintenance}
+    return plan(name, ["n1", "n2", "n3"], status, {"states": {}, "started": []}, "update.yml")
 
 
 def test_a_rolling_update_names_the_vips_target_node_only_if_pacemaker_could_pick_one_not_yet_updated():
-    anywhere = ["/usr/sbin/cloudvip", "move", "--wait", "15"]
+    anywhere = ["/usr/sbin/cloudvip", "maintenance", "on", "--reason=update.yml"]
 
-    assert " ".join(planned("n2")["move"]) == "/usr/sbin/cloudvip move --to n1 --wait 15"
-    assert planned("n1")["move"] == planned("n3")["move"] == planned("n2", "keepalived")["move"] == anywhere
-
-
-def test_a_node_whose_agent_lacks_the_move_command_is_taken_out_without_moving_its_vips_first():
-    assert planned("n2", keys={})["move"] == []
+    assert planned("n2")["leave"] == [*anywhere, "--prefer", "n1"]
+    assert planned("n1")["leave"] == planned("n3")["leave"] == planned("n2", "keepalived")["leave"] == anywhere
 
 
-def test_after_a_node_update_only_the_cluster_daemons_that_ran_before_are_started_again():
-    found = planned("n1", started=["a.service"])
-
-    assert found["start"] == [["systemctl", "enable", "a.service"], ["systemctl", "start", "a.service"]]
-    assert "enable --now a.service and, once the node has joined, crm_standby --node n1 --delete" in found["by_hand"]
-    assert "run systemctl enable --now keepalived.service," in planned("n1", "keepalived")["by_hand"]
-
-
-def test_a_rolling_update_uses_cloudvip_maintenance_on_and_off_if_the_nodes_agent_supports_it():
-    found = planned("n2", maintenance=None)
-
-    assert (found["move"], found["leave"][1:]) == ([], ["maintenance", "on", "--reason=update.yml", "--prefer", "n1"])
-    assert found["resume"][1:] == ["maintenance", "off"]
+def test_an_update_refuses_a_node_whose_agent_has_no_maintenance():
+    with pytest.raises(RefusalError, match=r"too old on n1\. Run site\.yml first"):
+        plan("n1", ["n1", "n2"], {"engine": "pacemaker", "groups": {}}, {}, "update.yml")
 
 
 def test_an_update_refuses_a_node_that_is_already_in_maintenance_for_another_reason():

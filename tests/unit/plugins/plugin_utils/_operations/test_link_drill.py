@@ -31,7 +31,7 @@ def test_the_link_drill_takes_down_the_given_interface_or_that_of_the_first_vip(
         ({}, {"interface": "lo"}, "drill_interface = 'lo': expected an interface of group main on a: ens3, ens5"),
         ({}, {"interface": "ens3", "kind": "stop"}, "expected none, or drill_kind=link"),
         ({"warnings": ["fencing of a: it stays off"]}, {}, "run cloudvip reset-damping on b"),
-        ({"obstacles": ["it is in standby"]}, {}, "no node could take group main over"),
+        ({"obstacle": "it is in standby"}, {}, "no node could take group main over"),
     ],
 )
 def test_a_link_down_drill_is_refused_for_a_wrong_interface_or_a_standby_that_cannot_take_over(standby, options, cause):

@@ -7,13 +7,15 @@ import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._operations.move import plan
 
+from tests.unit.plugins.plugin_utils._reports.test_verdict import readiness
+
 DEAD = {"msg": "No route to host", "unreachable": True}
 
 
 def node(*holds, engine="pacemaker", obstacle="", new=True):
-    groups = {name: {"claimed": name in holds, "vips": [], **({"lingering": None} if new else {})} for name in "xy"}
-    status = {"engine": engine, "groups": groups, "would_take_over": not obstacle, "failing_checks": {}}
-    return {"rc": 0, "stdout": json.dumps({**status, "obstacles": [obstacle] * bool(obstacle)})}
+    status = {"engine": engine, "groups": {name: {"claimed": name in holds, "vips": []} for name in "xy"}}
+    status |= {key: value for key, value in readiness(obstacle).items() if new or key != "maintenance"}
+    return {"rc": 0, "stdout": json.dumps(status)}
 
 
 def commands(answers, group="", target=""):
@@ -49,7 +51,7 @@ def test_with_keepalived_the_other_standbys_are_held_back_so_that_the_vips_move_
         (node(obstacle="in standby"), "x", "b", "b would not take over: .*in standby"),
         (DEAD, "x", "", "b would not take over: .*No route to host"),
         (node("x"), "x", "", "Group x is held by a and b"),
-        (node(new=False), "x", "", "b: expected the program of this version"),
+        (node(new=False), "x", "", "too old on b. Run site.yml first"),
     ],
 )
 def test_moving_a_vip_group_is_refused_if_it_is_unknown_held_twice_or_the_target_cannot_take_over(

@@ -17,6 +17,7 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._operations.removal im
 )
 
 from tests.unit.plugins.plugin_utils._model.test_model import POD1, TRANSIT, model
+from tests.unit.plugins.plugin_utils._reports.test_verdict import readiness
 
 
 def test_a_cluster_teardown_sets_all_vips_to_state_absent() -> None:
@@ -40,13 +41,7 @@ def test_the_teardown_confirmation_lists_each_cluster_once_with_the_objects_to_d
 
 def says(claimed: bool = False, obstacle: str = "", engine: str = "pacemaker") -> dict[str, Any]:
     """Return the result of the status command on a cluster member."""
-    said = {
-        "engine": engine,
-        "would_take_over": not obstacle,
-        "obstacles": [obstacle] if obstacle else [],
-        "engine_problem": "",
-        "groups": {"main": {"claimed": claimed}},
-    }
+    said = {"engine": engine, "groups": {"main": {"claimed": claimed}}, **readiness(obstacle)}
     return {"rc": 0, "stdout": json.dumps(said)}
 
 

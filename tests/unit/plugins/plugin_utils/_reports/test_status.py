@@ -29,10 +29,7 @@ def vip(**values: Any) -> dict[str, Any]:
 
 def node(*vips: dict[str, Any], **values: Any) -> dict[str, Any]:
     status = {
-        "obstacles": [],
-        "failing_checks": {},
-        "interfaces_problem": "",
-        "engine_problem": "",
+        "reasons": [],
         "groups": {"main": {"vips": list(vips)}},
         **values,
     }

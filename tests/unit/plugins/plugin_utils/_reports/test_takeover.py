@@ -26,8 +26,7 @@ def of_first_release(**values):
         (node(would_take_over=None), ""),
         (node(unheard=["n1"]), takeover.NO_HEARTBEAT),
         (with_revision(node(), "r0"), takeover.OUT_OF_DATE),
-        (of_first_release(failing_checks={"web": "no"}), ""),
-        (of_first_release(obstacles=["in standby"]), ""),
+        (of_first_release(), ""),
     ],
 )
 def test_a_node_that_is_refused_as_the_target_of_a_vip_move_is_not_counted_as_a_failover_target(target, kind):

@@ -26,7 +26,14 @@ def node(holds: bool = False, kind: str | None = None, temporary: bool = True, *
     }  # fmt: skip
     reasons = [] if kind is None else [{"text": "why", "remedy": "how", "temporary": temporary, "kind": kind}]
     group = {"claimed": holds, "revision": "r1", "services": values.pop("services", {}), "vips": [vip]}
-    return {"engine": "pacemaker", "would_take_over": not reasons, "reasons": reasons, "groups": {"a": group}, **values}
+    status = {"engine": "pacemaker", "would_take_over": not reasons, "reasons": reasons, "maintenance": None}
+    return {**status, "groups": {"a": group}, **values}
+
+
+def readiness(obstacle=""):
+    """Return the keys of a status that say whether the node would take over."""
+    reasons = [{"text": obstacle, "remedy": "", "temporary": True, "kind": ""}] if obstacle else []
+    return {"would_take_over": not reasons, "reasons": reasons, "maintenance": None}
 
 
 def cluster(*statuses: dict[str, Any] | None, absent: tuple[str, ...] = (), name: str = "web") -> ClusterStatuses:
