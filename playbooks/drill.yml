@@ -34,15 +34,15 @@
       any_errors_fatal: true
 
     - name: Read the nodes' status
-      cloudvip.ha.call:
-        function: read_node_status
+      cloudvip.ha.cluster_status:
+        step: read
         fresh: true
       register: drill_before
       become: true
 
     - name: Plan the drill, and refuse an unsafe one
-      cloudvip.ha.call:
-        function: plan_drill
+      cloudvip.ha.drill:
+        step: plan
         nodes: "{{ ansible_play_hosts_all }}"
         answers: drill_before
         kind: "{{ drill_kind | default('move') }}"
@@ -56,8 +56,8 @@
       run_once: true
 
     - name: Read the services' timeouts on the holder, and refuse a link that it might not restore
-      cloudvip.ha.call:
-        function: examine_drilled_holder
+      cloudvip.ha.drill:
+        step: examine_holder
         plan: "{{ drill_planned }}"
       register: drill_holder
       delegate_to: "{{ drill_planned.holder }}"
@@ -184,8 +184,8 @@
               ignore_unreachable: true
 
         - name: Wait until the former holder has stopped its services, and has undone the fault
-          cloudvip.ha.call:
-            function: await_drilled_node
+          cloudvip.ha.drill:
+            step: await_node
             plan: "{{ drill_planned }}"
             service_seconds: "{{ drill_holder.service_seconds }}"
           when: inventory_hostname == drill_planned.holder
@@ -193,8 +193,8 @@
           become: true
 
         - name: Wait until the new holder has started the services
-          cloudvip.ha.call:
-            function: await_drilled_node
+          cloudvip.ha.drill:
+            step: await_node
             plan: "{{ drill_planned }}"
             service_seconds: "{{ drill_holder.service_seconds }}"
           when: drill_holder.service_seconds > 0
@@ -202,8 +202,8 @@
           become: true
 
         - name: Wait until every node is ready for a takeover again
-          cloudvip.ha.call:
-            function: read_node_status
+          cloudvip.ha.cluster_status:
+            step: read
             wait: 180
           register: drill_after
           become: true
@@ -285,8 +285,8 @@
         lock_state: released
 
     - name: Evaluate the drill's measurements, and render the report
-      cloudvip.ha.call:
-        function: judge_drill
+      cloudvip.ha.drill:
+        step: judge
         nodes: "{{ ansible_play_hosts_all }}"
         answers: drill_after
         journals: drill_journal

@@ -20,8 +20,8 @@
       ignore_unreachable: true
 
     - name: Merge the nodes' histories
-      cloudvip.ha.call:
-        function: merge_histories
+      cloudvip.ha.cluster_status:
+        step: merge_histories
         nodes: "{{ ansible_play_hosts_all }}"
         results: history_of_node
       register: history_report

@@ -22,8 +22,8 @@
   any_errors_fatal: true
   tasks:
     - name: Validate the maintenance variables
-      cloudvip.ha.call:
-        function: read_maintenance
+      cloudvip.ha.operation:
+        step: read_maintenance
         nodes: "{{ ansible_play_hosts_all }}"
       register: maintenance_request
       run_once: true
@@ -41,14 +41,14 @@
     - name: Switch the node's maintenance on or off
       block:
         - name: Read the nodes' status
-          cloudvip.ha.call:
-            function: read_node_status
+          cloudvip.ha.cluster_status:
+            step: read
           register: maintenance_status
           become: true
 
         - name: Refuse a node that the cluster cannot spare, or whose agent is too old
-          cloudvip.ha.call:
-            function: plan_maintenance
+          cloudvip.ha.operation:
+            step: plan_maintenance
             nodes: "{{ cloudvip_nodes | intersect(ansible_play_hosts) }}"
             answers: maintenance_status
             is_on: "{{ maintenance_request.is_on }}"

@@ -24,8 +24,8 @@
       any_errors_fatal: true
 
     - name: Read the nodes' status
-      cloudvip.ha.call:
-        function: read_node_status
+      cloudvip.ha.cluster_status:
+        step: read
         fresh: true
       register: move_status
       become: true
@@ -34,8 +34,8 @@
       run_once: true
       block:
         - name: Plan the move, and refuse an unsafe one
-          cloudvip.ha.call:
-            function: plan_move
+          cloudvip.ha.operation:
+            step: plan_move
             nodes: "{{ ansible_play_hosts_all }}"
             answers: move_status
             group: "{{ move_group | default('') }}"

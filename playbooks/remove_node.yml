@@ -48,8 +48,8 @@
 
     # This task tolerates errors: a new node has no agent yet, and the node to remove may be dead.
     - name: Read the nodes' status
-      cloudvip.ha.call:
-        function: read_node_status
+      cloudvip.ha.cluster_status:
+        step: read
         fresh: true
         # A node whose claim has just failed is ready for a takeover again within a minute. If it is not, `plan_removal` reports why.
         wait: "{{ 0 if inventory_hostname == cloudvip_removed_node else 70 }}"
@@ -57,8 +57,8 @@
       become: true
 
     - name: Plan the removal, and refuse an unsafe one
-      cloudvip.ha.call:
-        function: plan_removal
+      cloudvip.ha.operation:
+        step: plan_removal
         node: "{{ cloudvip_removed_node }}"
         cluster: "{{ cloudvip_cluster }}"
         nodes: "{{ cloudvip_nodes }}"
@@ -112,8 +112,8 @@
     handover_reason: remove_node.yml
   tasks:
     - name: Build the model of a cluster of one node without VIPs
-      cloudvip.ha.call:
-        function: model_of_leaving
+      cloudvip.ha.operation:
+        step: model_of_leaving
         model: "{{ hostvars[cloudvip_nodes | first].node_built_model }}"
       register: remove_leaving
 

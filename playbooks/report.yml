@@ -8,8 +8,8 @@
   tasks:
     # Connect in a separate task, because no_log makes the SSH plugin hide why a connection has failed.
     - name: Connect to the node
-      cloudvip.ha.call:
-        function: connect_for_report
+      cloudvip.ha.bug_report:
+        step: connect
       register: report_connection
       become: true
       ignore_errors: true
@@ -19,16 +19,16 @@
       no_log: true
       block:
         - name: Read the node's state, configuration and journal
-          cloudvip.ha.call:
-            function: collect_for_report
+          cloudvip.ha.bug_report:
+            step: collect
           register: report_node
           become: true
           ignore_errors: true
           when: report_connection.is_reachable | default(false)
 
         - name: Check the inventory, and build the cluster's model
-          cloudvip.ha.call:
-            function: review_for_report
+          cloudvip.ha.bug_report:
+            step: review
           register: report_review
           ignore_errors: true
           # Override the connection variables: they may be in a locked vault, and Ansible evaluates them even for a task that never connects.
@@ -57,8 +57,8 @@
                 report_cloud_error: "{{ ansible_failed_result.msg }}"
 
     - name: Write the bug report file
-      cloudvip.ha.call:
-        function: write_report
+      cloudvip.ha.bug_report:
+        step: write
         path: "{{ report_file | default('cloudvip-report.txt') }}"
         keep_addresses: "{{ report_keep_addresses | default(false) }}"
       register: report_written

@@ -74,8 +74,8 @@
       ansible.builtin.import_tasks: tasks/skip_failed_clusters.yml
 
     - name: Detect each role's drift on the node
-      cloudvip.ha.call:
-        function: survey_node
+      cloudvip.ha.run_plan:
+        step: survey
         model: "{{ cloudvip_model }}"
       register: run_survey
 
@@ -83,8 +83,8 @@
       ansible.builtin.import_tasks: tasks/skip_failed_clusters.yml
 
     - name: Choose the roles to run for each cluster
-      cloudvip.ha.call:
-        function: plan_run
+      cloudvip.ha.run_plan:
+        step: choose
       register: run_plan
       run_once: true
 

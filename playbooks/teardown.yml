@@ -12,8 +12,8 @@
       ansible.builtin.import_tasks: tasks/inventory.yml
 
     - name: List the clusters, and read the command line's answer
-      cloudvip.ha.call:
-        function: choose_teardown
+      cloudvip.ha.operation:
+        step: choose_teardown
         nodes: "{{ ansible_play_hosts_all }}"
       register: teardown_clusters
       run_once: true
@@ -76,8 +76,8 @@
       ansible.builtin.import_tasks: tasks/store_model.yml
 
     - name: Refuse to stop the user's own keepalived instances, or to remove agents that the user's Pacemaker needs
-      cloudvip.ha.call:
-        function: check_teardown_on_node
+      cloudvip.ha.preflight:
+        step: teardown
         model: "{{ cloudvip_model }}"
       become: true
 
@@ -102,8 +102,8 @@
 
     # The run holds the lock, so no other run changes the cluster between the question and the answer.
     - name: List what the nodes and the cloud will lose
-      cloudvip.ha.call:
-        function: plan_teardown
+      cloudvip.ha.operation:
+        step: plan_teardown
         model: "{{ cloudvip_model }}"
         nodes: "{{ cloudvip_present_nodes }}"
         is_shown: "{{ teardown_clusters.is_confirmed }}"
@@ -173,8 +173,8 @@
       ansible.builtin.import_tasks: tasks/skip_failed_clusters.yml
 
     - name: Summarize the items that remain after the teardown
-      cloudvip.ha.call:
-        function: summarise_teardown
+      cloudvip.ha.operation:
+        step: summarise_teardown
         nodes: "{{ cloudvip_nodes }}"
         results: uninstall_leftovers
       register: teardown_report

@@ -51,16 +51,16 @@
       ansible.builtin.import_tasks: tasks/skip_failed_clusters.yml
 
     - name: Read the nodes' status and takeover readiness
-      cloudvip.ha.call:
-        function: read_node_status
+      cloudvip.ha.cluster_status:
+        step: read
         fresh: true
         # Retry for a minute, so that a transient error of the cloud's API does not cancel the cluster's update.
         wait: 60
       register: update_status
 
     - name: Plan the update, or refuse a cluster that cannot spare a node
-      cloudvip.ha.call:
-        function: plan_update
+      cloudvip.ha.operation:
+        step: plan_update
         cluster: "{{ cloudvip_cluster }}"
         nodes: "{{ cloudvip_present_nodes }}"
         answers: update_status
@@ -121,8 +121,8 @@
         lock_state: released
 
     - name: Summarize the update
-      cloudvip.ha.call:
-        function: summarise_update
+      cloudvip.ha.operation:
+        step: summarise_update
         nodes: "{{ update_planned.order }}"
         results: update_done
       register: update_report

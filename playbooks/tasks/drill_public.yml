@@ -1,7 +1,7 @@
 ---
 - name: Replan the drill with the public addresses
-  cloudvip.ha.call:
-    function: plan_public_drill
+  cloudvip.ha.drill:
+    step: plan_public
     plan: "{{ drill_planned }}"
     public: "{{ hostvars[cloudvip_nodes | first].verdict_cloud.public | default({}) }}"
   register: drill_planned

@@ -12,8 +12,8 @@
     loop_var: handover_node
 
 - name: Check the handover's progress, and pause or time out if it is incomplete
-  cloudvip.ha.call:
-    function: await_handover
+  cloudvip.ha.operation:
+    step: await_handover
     before: "{{ handover_planned.groups }}"
     seen: "{{ handover_polls.results }}"
     clock: "{{ handover_found.clock | default({}) }}"

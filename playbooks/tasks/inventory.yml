@@ -1,8 +1,8 @@
 ---
 # Ansible only warns about an unreadable inventory. If no host matches, the filter `cluster_hosts` selects localhost, so that this check still runs.
 - name: Refuse an inventory in which no cluster can be found
-  cloudvip.ha.call:
-    function: check_inventory
+  cloudvip.ha.cluster_model:
+    step: check_inventory
   register: inventory_checked
   run_once: true
   become: false

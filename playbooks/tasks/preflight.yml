@@ -11,8 +11,8 @@
     lock_state: taken
 
 - name: Check that the configured hooks, elector, routes, kernel modules and addresses can work on the node
-  cloudvip.ha.call:
-    function: check_model_on_node
+  cloudvip.ha.preflight:
+    step: model
     model: "{{ cloudvip_model }}"
     probes_neighbours: "{{ preflight_probes_neighbours | default(true) }}"
   register: run_refusals

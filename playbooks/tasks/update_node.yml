@@ -44,8 +44,8 @@
 
         # The next node may stop its engine only when this node and the quorum device have their votes again.
         - name: Wait until the node is ready for a takeover
-          cloudvip.ha.call:
-            function: read_node_status
+          cloudvip.ha.cluster_status:
+            step: read
             wait: 120
             quorum: true
           register: update_back

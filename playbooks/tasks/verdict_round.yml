@@ -1,7 +1,7 @@
 ---
 - name: Read each node's status and takeover readiness
-  cloudvip.ha.call:
-    function: read_node_status
+  cloudvip.ha.cluster_status:
+    step: read
     cluster: "{{ cloudvip_cluster }}"
     nodes: "{{ cloudvip_nodes }}"
     present: "{{ cloudvip_present_nodes }}"
@@ -12,8 +12,8 @@
   become: true
 
 - name: Evaluate each cluster from its nodes' statuses
-  cloudvip.ha.call:
-    function: judge_clusters
+  cloudvip.ha.cluster_status:
+    step: judge
     hosts: "{{ ansible_play_hosts }}"
     answers: verdict_status
     cloud: verdict_cloud

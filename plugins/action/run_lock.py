@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Action run_lock (internal): let only one run at a time change a cluster.
+"""Let only one run at a time change a cluster.
 
 Run it as root, in a loop that delegates it to each node of the cluster in the order of their names. A background
 process on the controller renews the leases until they are released or the run ends. Check mode takes no lock.
@@ -42,6 +42,8 @@ class ActionModule(Action):
     ) -> dict[str, Any]:
         """Take, renew or release the lease. Raises RefusalError if another run holds the lock, or has taken it over.
 
+        :param state: whether to take the lock, to check that the run still has it, or to release it
+        :param cluster: the cluster's name
         :param last: whether this is the last node of the loop, after which the background renewals begin
         :param optional: whether to go on without this node if it is unreachable, or cannot write the lock file
         :param breaking: the ID of a live run whose lock may be broken, as the refusal prints it

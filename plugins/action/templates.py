@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Action templates (internal): render a list of templates, and write the files on the node in one module call."""
+"""Render a list of templates, and write the files on the node. The module `files` writes them in one call."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ class ActionModule(Action):
     def act(self, *, files: list[dict[str, Any]], record: str, program: dict[str, str] | None = None) -> dict[str, Any]:
         """Render and write the files, and return the result of the module `files`.
 
-        :param files: the entries of a role's file list, whose keys `rendered` describes
+        :param files: a role's list of files, each with its template `src` and its `dest`. `wanted: false` deletes one
         :param record: the role under which the node's record lists the files
         :param program: a Python program: the `path` of its archive, its `python`, and the directory of its `sources`.
             Everything else in the archive's directory is deleted, unless it is among `files`

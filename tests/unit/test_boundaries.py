@@ -5,12 +5,12 @@ import ast
 import re
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.action.call import FUNCTIONS
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds import CLOUDS
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines import ENGINES
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles import PLANNERS
 
 from tests.unit.interpreter import ROOT
+from tools import action_pages
 
 PLUGINS = ROOT / "plugins"
 SOURCES = {path.relative_to(PLUGINS): ast.parse(path.read_text()) for path in sorted(PLUGINS.rglob("*.py"))}
@@ -106,14 +106,13 @@ def test_no_task_file_includes_itself_or_has_a_name_ending_in_rare_or_again():
     assert wrong == []
 
 
-@pytest.mark.parametrize("role", ROLES)
-def test_a_role_checks_the_node_for_drift_in_exactly_one_task(role):
+def test_a_role_checks_the_node_for_drift_in_exactly_one_task():
     """The cleanup after the removal of VIPs has a drift check of its own, and is not counted."""
-    comparing = {name for name, function in FUNCTIONS.items() if "with_drift" in function.__code__.co_names}
-    texts = [text for path, text in TEXTS.items() if path.parts[:2] == ("roles", role)]
-    called = [name for text in texts for name in re.findall(r"function: (\w+)", text)]
+    plans = [task["cloudvip.ha.role_plan"] for name, task in action_pages.tasks() if name == "role_plan"]
 
-    assert sum(name in comparing - {"plan_agent_cleanup"} for name in called) == (role in PLANNERS)
+    assert sorted(each["role"] for each in plans if each.get("drift", True) and not each.get("final")) == sorted(
+        PLANNERS
+    )
 
 
 def test_only_one_controller_module_interprets_the_takeover_readiness_in_a_node_s_status():

@@ -17,11 +17,12 @@ from ansible_collections.cloudvip.ha.plugins.filter import cluster
 
 from tests.unit.interpreter import ENVIRONMENT, ROOT, interpreter
 from tests.unit.sources import parse_yaml
+from tools.action_pages import ACTIONS
 
 pytestmark = pytest.mark.ansible
 
 PLUGINS = "ansible_collections.cloudvip.ha.plugins"
-NAMES = sorted(p.stem for p in ROOT.glob("plugins/modules/[a-z]*.py"))
+NAMES = sorted(p.stem for p in ROOT.glob("plugins/modules/[a-z]*.py") if p.stem not in ACTIONS)
 FILTERS = cluster.FilterModule().filters()
 ROLES = sorted(p.name for p in ROOT.glob("roles/*"))
 
@@ -179,8 +180,6 @@ def test_the_documentation_of_a_filter_is_complete(name: str, documented_filters
 
     assert not [part for part in (*PARTS, "options") if not found["doc"].get(part)]
     assert described(found["doc"]["options"], "suboptions")
-    if "deprecated" in found["doc"]:
-        return
     assert f"cloudvip.ha.{name}" in found["examples"]
     assert parse_yaml(found["examples"])
     assert found["return"]["_value"].keys() >= {"description", "type"}
@@ -216,11 +215,10 @@ def test_the_documentation_of_a_role_is_complete(name: str, documented_roles: di
         assert described(entry.get("options"), "options")
 
 
-def test_ansible_doc_lists_at_most_twelve_internal_modules(documented):
-    """New work for the controller is a function behind the action `call`, which needs no module."""
-    internal = [name for name in NAMES if "(internal)" in documented[name]["doc"]["short_description"]]
+def test_ansible_doc_shows_each_action_with_its_options():
+    pages = ansible_doc("module", ACTIONS)
 
-    assert len(internal) <= 12, internal
+    assert [name for name in ACTIONS if not pages[name]["doc"]["options"] or name not in pages[name]["examples"]] == []
 
 
 def test_the_changelog_lists_no_internal_plugin():

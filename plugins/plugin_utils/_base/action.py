@@ -14,7 +14,7 @@ import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from types import UnionType
-from typing import Any, Literal, get_args, get_origin, is_typeddict
+from typing import Any, ClassVar, Literal, get_args, get_origin, is_typeddict
 
 from ansible.constants import LOCALHOST
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
@@ -340,3 +340,22 @@ class Action(ActionBase):
                 self.progress(f"waiting, {waited} of at most {timeout:g} s: {reason}"[:300])
                 last_progress = waited
             time.sleep(pause)
+
+
+Steps = Mapping[str, Callable[..., dict[str, Any]]]
+
+
+class StepAction(Action):
+    """An action whose option `step` chooses a function. Its keyword-only parameters are the other options."""
+
+    steps: ClassVar[Steps]
+
+    def spec(self) -> dict[str, dict[str, Any]]:
+        """Return the argument spec of the task's step."""
+        function = self.steps.get(str(self._task.args.get("step")))
+        options = argument_spec(function) if function else {}
+        return {"step": {"type": "str", "required": True, "choices": list(self.steps)}, **options}
+
+    def act(self, *, step: str, **arguments: Any) -> dict[str, Any]:
+        """Return the step's result."""
+        return self.steps[step](self, **arguments)

@@ -230,6 +230,3 @@ def _save(file: Path, text: str) -> None:
         raise RefusalError(
             f"Cannot write {file}: {error.strerror}. Name another file with -e report_file=PATH"
         ) from None
-
-
-FUNCTIONS = (connect_for_report, collect_for_report, review_for_report, write_report)

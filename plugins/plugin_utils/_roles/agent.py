@@ -74,28 +74,6 @@ class AgentPlanner(RolePlanner):
             yield "the node has the services of a router"
 
 
-def plan_agent(task: Action) -> Result:
-    """Return the plan of the role `vip_agent`, with the node's drift."""
-    role = AgentPlanner(task)
-    return {**task.gather_platform_facts(), **role.with_drift(role.plan())}
-
-
-def plan_agent_config(task: Action) -> Result:
-    """Return the agent's plan without detecting drift. The key `config` is the content of config.json."""
-    return {**task.gather_platform_facts(), **AgentPlanner(task).plan()}
-
-
-def plan_agent_cleanup(task: Action) -> Result:
-    """Return the plan for the time after the engine has released the removed VIPs, with the node's drift."""
-    role = AgentPlanner(task)
-    return {**task.gather_platform_facts(), **role.with_drift(role.final_plan())}
-
-
-def plan_agent_removal(task: Action) -> Result:
-    """Return the agent's plan for a node that has released all VIPs, without detecting drift."""
-    return {**task.gather_platform_facts(), **AgentPlanner(task).final_plan()}
-
-
 def run_agent_command(task: Action, *, argv: list[str]) -> Result:
     """Run a command of the agent that prints only its changes. Check mode runs nothing.
 
@@ -107,6 +85,3 @@ def run_agent_command(task: Action, *, argv: list[str]) -> Result:
     if answer["rc"] != 0:
         return {**answer, "failed": True, "msg": f"{' '.join(argv)} has ended with status {answer['rc']}."}
     return {**answer, "changed": bool(answer["stdout"])}
-
-
-FUNCTIONS = (plan_agent, plan_agent_config, plan_agent_cleanup, plan_agent_removal, run_agent_command)

@@ -161,7 +161,7 @@ def run_doctor(task: Action, *, cluster: bool, timeout: int) -> Result:
 
 
 def verify_node(task: Action, *, model: Model, node: str, fact: dict[str, Any], timeout: int) -> Result:
-    """Wait up to `timeout` seconds until the node's VIPs match the model, and return its status. Fail on timeout."""
+    """Wait up to `timeout` seconds until the node's VIPs match the model; run `cloudvip apply` if they differ."""
     if task.check_mode:
         return {"stdout": "", "has_leftovers": False}
     answer: Result = {}
@@ -200,15 +200,3 @@ def compare_statuses(task: Action, *, model: Model, registered: str) -> Result:
         if problems := list(split_groups(statuses)):
             raise RefusalError("\n".join(problems))
     return {}
-
-
-FUNCTIONS = (
-    try_program,
-    try_configuration,
-    review_checks_before_run,
-    review_checks_without_services,
-    enable_service_checks,
-    run_doctor,
-    verify_node,
-    compare_statuses,
-)

@@ -5,23 +5,41 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from .._base.action import Action
 from .._base.problems import RefusalError
+from .._base.types import Model
 from .._engines.existing_pacemaker import commands, resources
 from .._inventory.inputs import facts_of
 from .role import Result, RolePlanner
 
 
 class ExistingPacemakerPlanner(RolePlanner):
-    """Detects the drift of the role `existing_pacemaker`, which has no files, packages or units."""
+    """Plans the role `existing_pacemaker`, which has no files, packages or units."""
 
     name = "existing_pacemaker"
 
+    def plan(self) -> dict[str, Any]:
+        """Return the node's name in Pacemaker, and the `groups` and the fence device that its CIB lacks."""
+        state = resources.read_state(self.task)
+        runs = state["services"]["pacemaker"]["state"] == "active"
+        return {
+            "runs": runs,
+            "node_name": self.task.command(["crm_node", "--name"])["stdout"].strip() if runs else "",
+            "groups": resources.lacking_groups(self.model, state),
+            "lacks_device": resources.lacks_fence_device(self.model, state),
+        }
 
-def preflight_existing_pacemaker(task: Action) -> Result:
+    def final_plan(self) -> dict[str, Any]:
+        """Return no plan: the survey need not read the CIB, which the role never changes."""
+        return {}
+
+
+def preflight_existing_pacemaker(task: Action, *, model: Model) -> Result:
     """Refuse a change that would break a resource of the cluster, or close its ports. Call it as root."""
     site = facts_of([task.node], task.hostvars, {})[task.node].get("site") or {}
-    resources.check_change(ExistingPacemakerPlanner(task).model, site, resources.read_state(task))
+    resources.check_change(model, site, resources.read_state(task))
     if (
         task.variable("firewall_provider") == "firewalld"
         and task.command(["systemctl", "is-active", "firewalld"])["rc"]
@@ -33,25 +51,11 @@ def preflight_existing_pacemaker(task: Action) -> Result:
     return {}
 
 
-def plan_existing_pacemaker(task: Action) -> Result:
-    """Return the node's drift, its name in Pacemaker, and the `groups` and the fence device that its CIB lacks."""
-    role, state = ExistingPacemakerPlanner(task), resources.read_state(task)
-    runs = state["services"]["pacemaker"]["state"] == "active"
-    plan = {
-        "runs": runs,
-        "node_name": task.command(["crm_node", "--name"])["stdout"].strip() if runs else "",
-        "groups": resources.lacking_groups(role.model, state),
-        "lacks_device": resources.lacks_fence_device(role.model, state),
-    }
-    return {**task.gather_platform_facts(), **role.with_drift(plan)}
-
-
-def describe_lacking_resources(task: Action) -> Result:
+def describe_lacking_resources(task: Action, *, model: Model) -> Result:
     """Return the `lines` that tell how to create the lacking resources, for the cluster's first node only.
 
     `awaits_holder` is true if a VIP cannot get its public IP yet, because no resource assigns it to an interface.
     """
-    model = ExistingPacemakerPlanner(task).model
     plans = {node: task.variable_of(node, "__existing_pacemaker_plan") for node in task.in_play(model["nodes"])}
     # The CIB of a stopped node may be out of date.
     plan = max(plans.values(), key=lambda each: bool(each["runs"]))
@@ -64,6 +68,3 @@ def describe_lacking_resources(task: Action) -> Result:
     if lines and awaits_holder:
         lines.append("Then run site.yml again, which gives the VIPs their public IPs.")
     return {"lines": lines, "awaits_holder": awaits_holder}
-
-
-FUNCTIONS = (preflight_existing_pacemaker, plan_existing_pacemaker, describe_lacking_resources)

@@ -7,10 +7,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from .._base.action import Action
 from .keepalived import KeepalivedPlanner
 from .pacemaker import PacemakerPlanner
-from .role import Result, RolePlanner
+from .role import RolePlanner
 
 
 class ExternalPlanner(RolePlanner):
@@ -22,12 +21,3 @@ class ExternalPlanner(RolePlanner):
         """Yield a reason if Pacemaker or keepalived still has to be stopped."""
         if PacemakerPlanner(self.task).is_in_charge() or KeepalivedPlanner(self.task).is_in_charge():
             yield "another engine is in charge"
-
-
-def plan_external(task: Action) -> Result:
-    """Return the node's drift from the role `external`."""
-    role = ExternalPlanner(task)
-    return {**task.gather_platform_facts(), **role.with_drift(role.plan())}
-
-
-FUNCTIONS = (plan_external,)

@@ -17,7 +17,7 @@ from .._base.types import Model
 from .._base.values import switch
 from .._engines import ENGINES
 from . import firewall_opening
-from .role import Result, RolePlanner
+from .role import RolePlanner
 
 _FIREWALLD = "firewalld.service"
 # What the module firewalld_policies reports of a newly installed firewalld.
@@ -122,12 +122,3 @@ def refuse_conflicting_rules(task: Action, model: Model) -> None:
     if any(stored.get(key) != wanted.get(key) for key in _OPENED_BY):
         task.load_role(FirewallPlanner.name)
         FirewallPlanner(task).final_plan()
-
-
-def plan_firewall(task: Action) -> Result:
-    """Return the plan of the role `firewall`, with the node's drift."""
-    role = FirewallPlanner(task)
-    return {**task.gather_platform_facts(), **role.with_drift(role.plan())}
-
-
-FUNCTIONS = (plan_firewall,)

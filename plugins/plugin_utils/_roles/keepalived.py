@@ -115,12 +115,6 @@ class KeepalivedPlanner(RolePlanner):
             owner.check_foreign(self.task.module_or_refuse("cloudvip.ha.keepalived_info", paths))
 
 
-def plan_keepalived(task: Action) -> Result:
-    """Return the plan of the role `keepalived`, with the node's drift."""
-    role = KeepalivedPlanner(task)
-    return {**task.gather_platform_facts(), **role.with_drift(role.plan())}
-
-
 def plan_keepalived_transition(task: Action) -> Result:
     """Return the steps in which the node's running keepalived gets the planned VRRP instances."""
     return KeepalivedPlanner(task).transition()
@@ -132,7 +126,7 @@ def find_keepalived_owner(task: Action) -> Result:
 
 
 def refuse_foreign_keepalived(task: Action) -> Result:
-    """Refuse a keepalived that somebody else has set up. Return the same as `find_keepalived_owner`."""
+    """Refuse a keepalived that somebody else has set up. Return `is_foreign` too."""
     role = KeepalivedPlanner(task)
     role.refuse_foreign()
     return role.ownership()
@@ -147,12 +141,3 @@ def preflight_keepalived(task: Action) -> Result:
     if former := facts_of([task.node], task.hostvars, {})[task.node].get("site", {}).get("groups"):
         owner.check_renamed_groups(task, role.model, former)
     return role.ownership()
-
-
-FUNCTIONS = (
-    plan_keepalived,
-    plan_keepalived_transition,
-    find_keepalived_owner,
-    refuse_foreign_keepalived,
-    preflight_keepalived,
-)

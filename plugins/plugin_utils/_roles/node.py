@@ -62,18 +62,9 @@ def plan_for(found: Collection[str], needs_ocid: bool, time_server: str) -> dict
     }
 
 
-def plan_node(task: Action) -> Result:
-    """Return the plan of the role `node`, with the node's drift."""
-    role = NodePlanner(task)
-    return {**task.gather_platform_facts(), **role.with_drift(role.plan())}
-
-
 def plan_former_router(task: Action, *, before: dict[str, str]) -> Result:
     """Return the `command` by which a node that is no longer a router stops forwarding, or an empty list.
 
     :param before: the kernel's settings from before the node became a router
     """
     return {"command": former_router.stop_command(task, was_on=before["net.ipv4.ip_forward"] == "1")}
-
-
-FUNCTIONS = (plan_node, plan_former_router)

@@ -128,6 +128,3 @@ def _probe_node(task: Action, given: Options, link: Mapping[str, Any]) -> list[s
     if answer["rc"] != 0:
         return [f"oci_cli_python = '{given['python']}': expected an interpreter that runs: {answer['stderr']}"]
     return node_problems(given, link, answer["stdout"])
-
-
-FUNCTIONS = (plan_oci_cli,)

@@ -191,49 +191,43 @@ class PacemakerPlanner(RolePlanner):
         return [path for path in paths if found["checksums"][path] is None], found["packages"]
 
 
-def preflight_pacemaker(task: Action) -> Result:
+def preflight_pacemaker(task: Action, *, model: Model) -> Result:
     """Refuse changes that would harm the cluster, and services or packages that the node cannot get or run."""
-    platform, role = task.gather_platform_facts(), PacemakerPlanner(task)
+    platform, role = task.gather_platform_facts(), PacemakerPlanner(task, model)
     result = {**role.membership(role.wanted_cluster()), "repositories": role.disabled_repositories()}
     # Check that dnf offers the packages now, before any cloud resource is created. Cluster members already have the
     # packages, so an idle run skips this query.
     if role.uses_dnf and task.node not in result["members"]:
         repositories.check_offered(role.system, role.internal("packages"), result["repositories"], task.command)
     result |= role.services()
-    services, units = role.model.get("services", []), systemd.parse(result["units"])
+    services, units = model.get("services", []), systemd.parse(result["units"])
     if warnings := [*systemd.unmonitored_warnings(services, units), *systemd.unlimited_warnings(services, units)]:
         result["warnings"] = warnings
     return {**platform, **result}
 
 
-def plan_pacemaker(task: Action) -> Result:
-    """Return the plan of the role `pacemaker`, with the node's drift."""
-    role = PacemakerPlanner(task)
-    return {**task.gather_platform_facts(), **role.with_drift(role.plan())}
-
-
-def refuse_missing_agents(task: Action) -> Result:
+def refuse_missing_agents(task: Action, *, model: Model) -> Result:
     """Refuse resource agents that the node still lacks after the installation of the usual packages."""
-    missing, _packages = PacemakerPlanner(task).missing_agents()
+    missing, _packages = PacemakerPlanner(task, model).missing_agents()
     agents.need_packages(task.node, missing, has_packages=True)
     return {}
 
 
-def plan_pacemaker_stop(task: Action) -> Result:
+def plan_pacemaker_stop(task: Action, *, model: Model) -> Result:
     """Refuse to stop a Pacemaker that runs other people's resources. Return the node's membership."""
-    platform, role = task.gather_platform_facts(), PacemakerPlanner(task)
-    return {**platform, **role.membership(role.cluster(plan.without_pacemaker(role.model), role.nodes))}
+    platform, role = task.gather_platform_facts(), PacemakerPlanner(task, model)
+    return {**platform, **role.membership(role.cluster(plan.without_pacemaker(model), role.nodes))}
 
 
-def find_pacemaker_owner(task: Action) -> Result:
+def find_pacemaker_owner(task: Action, *, model: Model) -> Result:
     """Return in `is_own` whether this role has built the node's cluster. Reads only this node, and never refuses."""
-    role = PacemakerPlanner(task)
-    return role.cluster(plan.without_pacemaker(role.model), [task.node]).membership_of(task.node)
+    role = PacemakerPlanner(task, model)
+    return role.cluster(plan.without_pacemaker(model), [task.node]).membership_of(task.node)
 
 
-def plan_forgetting_node(task: Action) -> Result:
+def plan_forgetting_node(task: Action, *, model: Model) -> Result:
     """Return the plan for a corosync.conf without the leaving node. Refuse if that node is still online."""
-    platform, role = task.gather_platform_facts(), PacemakerPlanner(task)
+    platform, role = task.gather_platform_facts(), PacemakerPlanner(task, model)
     cluster = role.wanted_cluster()
     if not task.check_mode:
         cluster.check_left()
@@ -256,9 +250,9 @@ def try_fence_devices(task: Action, *, model: Model, nodes: list[str], may_insta
     return {"missing": []}
 
 
-def apply_cib(task: Action) -> Result:
-    """Write the model's resources to the CIB in one transaction, and return the result of `pacemaker_cib`."""
-    options = PacemakerPlanner(task).cib()
+def apply_cib(task: Action, *, model: Model) -> Result:
+    """Write the cluster properties, VIP groups, services and fence devices to the CIB with `pacemaker_cib`."""
+    options = PacemakerPlanner(task, model).cib()
     options["patience"] = min(_CIB_TIMEOUT, options["wait_timeout"])
     result: dict[str, Any] = {}
 
@@ -269,15 +263,3 @@ def apply_cib(task: Action) -> Result:
 
     task.wait(awaited, options["wait_timeout"], pause=0)
     return {**result, "failed": True} if result.get("awaited") else result
-
-
-FUNCTIONS = (
-    preflight_pacemaker,
-    plan_pacemaker,
-    refuse_missing_agents,
-    plan_pacemaker_stop,
-    find_pacemaker_owner,
-    plan_forgetting_node,
-    try_fence_devices,
-    apply_cib,
-)

@@ -90,15 +90,16 @@ class RolePlanner:
     # path.
     short_path_reasons: ClassVar[tuple[str, ...]] = ()
 
-    def __init__(self, task: Action) -> None:
-        """Use the variables of `task`, and its connection to the node."""
+    def __init__(self, task: Action, model: Model | None = None) -> None:
+        """Use the variables of `task`, and its connection to the node. `model` is by default the role's input."""
         self.task = task
         self.planned: dict[str, Any] = {}
+        self._model = model
 
     @cached_property
     def model(self) -> Model:
         """The model of the cluster."""
-        model: Model = self.input("model")
+        model: Model = self.input("model") if self._model is None else self._model
         return model
 
     def input(self, name: str) -> Any:

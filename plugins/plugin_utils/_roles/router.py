@@ -7,9 +7,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from .._base.action import Action
 from . import conntrackd
-from .role import Result, RolePlanner
+from .role import RolePlanner
 
 
 class RouterPlanner(RolePlanner):
@@ -26,17 +25,3 @@ class RouterPlanner(RolePlanner):
             for peer in planned["peers"]
         ]
         return {**planned, "files": files, "units": [peer["unit"] for peer in planned["peers"]]}
-
-
-def plan_router(task: Action) -> Result:
-    """Return the plan of the role `router`, with the node's drift."""
-    role = RouterPlanner(task)
-    return {**task.gather_platform_facts(), **role.with_drift(role.plan())}
-
-
-def plan_router_packages(task: Action) -> Result:
-    """Return the router's plan, which determines the packages to install, without detecting drift."""
-    return {**task.gather_platform_facts(), **RouterPlanner(task).plan()}
-
-
-FUNCTIONS = (plan_router, plan_router_packages)

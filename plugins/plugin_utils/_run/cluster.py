@@ -216,14 +216,3 @@ def _router_conflicts(task: Action) -> list[str]:
     return clusters.router_id_conflicts(
         own, [result["virtual_routers"] for result in results if "virtual_routers" in result]
     )
-
-
-FUNCTIONS = (
-    check_inventory,
-    check_cluster_input,
-    identify_node,
-    compare_nodes,
-    predict_model,
-    build_model,
-    build_running_model,
-)

@@ -61,6 +61,3 @@ def await_drilled_node(task: Action, *, plan: dict[str, Any], service_seconds: i
 
     task.wait(awaited, _RECOVERY + service_seconds, pause=2)
     return {}
-
-
-FUNCTIONS = (examine_drilled_holder, await_drilled_node)

@@ -222,23 +222,3 @@ def summarise_update(task: Action, *, nodes: list[str], results: str) -> Result:
     """Return the summary `text` of an update. The variable `results` has each node's outcome."""
     outcomes = {node: task.variable_of(node, results) for node in nodes}
     return {"text": "\n".join(update.summary(task.variable("cloudvip_cluster"), outcomes, task.check_mode))}
-
-
-FUNCTIONS = (
-    plan_move,
-    plan_update,
-    read_maintenance,
-    plan_maintenance,
-    plan_handover,
-    await_handover,
-    plan_removal,
-    model_of_leaving,
-    plan_drill,
-    plan_public_drill,
-    judge_drill,
-    choose_teardown,
-    plan_teardown,
-    merge_histories,
-    summarise_teardown,
-    summarise_update,
-)

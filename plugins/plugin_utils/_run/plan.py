@@ -90,6 +90,3 @@ def placement_warnings(cluster: str, facts: Mapping[str, Mapping[str, object]]) 
         for zone, domain in domains
         if domain and len(domains) == 1
     ]
-
-
-FUNCTIONS = (plan_run,)

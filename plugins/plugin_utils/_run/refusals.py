@@ -182,6 +182,3 @@ def entry_points(model: Model, known: Mapping[str, str]) -> list[dict[str, Any]]
     # Ansible merges the includes of equal loop items across clusters, which could reorder them. `after` makes items
     # equal only if their predecessors are equal too.
     return [{"role": role, "entry": entry, "after": str(found[:n])} for n, (role, entry) in enumerate(found)]
-
-
-FUNCTIONS = (check_model_on_node, check_teardown_on_node, refuse_blocking_routes, refuse_used_addresses)

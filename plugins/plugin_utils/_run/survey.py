@@ -76,6 +76,3 @@ def find_work(compared: Iterable[tuple[RolePlanner, Drift]]) -> Survey:
 def _with_role_loaded(role: RolePlanner) -> RolePlanner:
     role.task.load_role(role.name)
     return role
-
-
-FUNCTIONS = (survey_node,)

@@ -142,6 +142,3 @@ def _clusters(task: Action, hosts: list[str], answers: str, cloud: str) -> list[
         if registered["ask"]:
             cluster.add_result(host, registered["answer"])
     return list(clusters.values())
-
-
-FUNCTIONS = (read_node_status, judge_clusters)

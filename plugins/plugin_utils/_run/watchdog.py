@@ -35,6 +35,3 @@ def arm_watchdog(task: Action, *, unit: str, script: str, arguments: list[str]) 
         if answer["rc"] != 0:
             raise RefusalError(f"systemd-run: {answer['stderr'] or answer['stdout']}")
     return {}
-
-
-FUNCTIONS = (arm_watchdog,)

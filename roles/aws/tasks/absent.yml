@@ -1,10 +1,20 @@
 ---
 # Run this after the cluster has released the absent VIPs.
 - name: Absent | Delete the cloud objects that the inventory no longer wants
-  ansible.builtin.import_tasks: call_cloud.yml
+  cloudvip.ha.aws_objects:
+    step: delete_absent
+    model: "{{ aws_model }}"
+    nodes: "{{ aws_nodes }}"
+    former: "{{ aws_former_nodes }}"
+    connection: "{{ __aws_connection }}"
+    settings: "{{ __aws_settings }}"
+    earlier: "{{ __aws_result | default({}) }}"
+  register: __aws_result
+  when: inventory_hostname == __aws_first_node
+  delegate_to: localhost
   vars:
-    __aws_title: Delete the cloud objects that the inventory no longer wants
-    __aws_function: delete_absent_cloud_objects
+    ansible_become: false
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"
 
 - name: Absent | Show the VIPs' public addresses, and any objects left in the cloud
   ansible.builtin.debug:

@@ -1,9 +1,18 @@
 ---
-- name: Examine | Run the read-only comparison with the cloud
-  ansible.builtin.import_tasks: call_cloud.yml
+- name: Examine | Check that the cloud has all objects that clients and a failover need
+  cloudvip.ha.aws_objects:
+    step: examine
+    model: "{{ aws_model }}"
+    nodes: "{{ aws_nodes }}"
+    former: "{{ aws_former_nodes }}"
+    connection: "{{ __aws_connection }}"
+    settings: "{{ __aws_settings }}"
+  register: __aws_result
+  when: inventory_hostname == __aws_first_node
+  delegate_to: localhost
   vars:
-    __aws_function: examine_cloud
-    __aws_title: Check that the cloud has all objects that clients and a failover need
+    ansible_become: false
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"
 
 - name: Examine | Store the result of the cloud check for status.yml
   ansible.builtin.set_fact:

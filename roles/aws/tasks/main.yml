@@ -1,23 +1,42 @@
 ---
 - name: Plan the cloud changes, and refuse changes that the cloud would reject
-  ansible.builtin.import_tasks: call_cloud.yml
+  cloudvip.ha.aws_objects:
+    step: plan
+    model: "{{ aws_model }}"
+    nodes: "{{ aws_nodes }}"
+    former: "{{ aws_former_nodes }}"
+    connection: "{{ __aws_connection }}"
+    settings: "{{ __aws_settings }}"
+  register: __aws_result
+  when: inventory_hostname == __aws_first_node
+  delegate_to: localhost
   vars:
-    __aws_title: Plan the cloud changes, and refuse changes that the cloud would reject
-    __aws_function: plan_cloud_objects
+    ansible_become: false
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"
 
 - name: Refuse a VIP address that two clusters of this run both use
-  cloudvip.ha.call:
-    function: refuse_shared_addresses
+  cloudvip.ha.preflight:
+    step: shared_addresses
     plan: __aws_result
     objects: vips
   when: inventory_hostname == __aws_first_node
   run_once: true
 
 - name: Create the missing cloud objects
-  ansible.builtin.import_tasks: call_cloud.yml
+  cloudvip.ha.aws_objects:
+    step: create
+    model: "{{ aws_model }}"
+    nodes: "{{ aws_nodes }}"
+    former: "{{ aws_former_nodes }}"
+    connection: "{{ __aws_connection }}"
+    settings: "{{ __aws_settings }}"
+    earlier: "{{ __aws_result | default({}) }}"
+  register: __aws_result
+  when: inventory_hostname == __aws_first_node
+  delegate_to: localhost
   vars:
-    __aws_title: Create the missing cloud objects
-    __aws_function: create_cloud_objects
+    ansible_become: false
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"
 
 - name: Store the model with the cloud's IDs, and the nodes' IAM policy
   ansible.builtin.set_fact:

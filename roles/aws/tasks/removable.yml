@@ -1,9 +1,18 @@
 ---
 - name: Removable | Refuse a teardown that would delete cloud objects that others still use
-  ansible.builtin.import_tasks: call_cloud.yml
+  cloudvip.ha.aws_objects:
+    step: check_teardown
+    model: "{{ aws_model }}"
+    nodes: "{{ aws_nodes }}"
+    former: "{{ aws_former_nodes }}"
+    connection: "{{ __aws_connection }}"
+    settings: "{{ __aws_settings }}"
+  register: __aws_result
+  when: inventory_hostname == __aws_first_node
+  delegate_to: localhost
   vars:
-    __aws_title: Refuse a teardown that would delete cloud objects that others still use
-    __aws_function: check_cloud_teardown
+    ansible_become: false
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"
 
 - name: Removable | Store what a teardown would delete, for its question
   ansible.builtin.set_fact:

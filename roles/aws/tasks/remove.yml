@@ -1,9 +1,18 @@
 ---
 - name: Remove | Delete the cluster's cloud objects
-  ansible.builtin.import_tasks: call_cloud.yml
+  cloudvip.ha.aws_objects:
+    step: delete_all
+    model: "{{ aws_model }}"
+    nodes: "{{ aws_nodes }}"
+    former: "{{ aws_former_nodes }}"
+    connection: "{{ __aws_connection }}"
+    settings: "{{ __aws_settings }}"
+  register: __aws_result
+  when: inventory_hostname == __aws_first_node
+  delegate_to: localhost
   vars:
-    __aws_title: Delete the cluster's cloud objects
-    __aws_function: delete_all_cloud_objects
+    ansible_become: false
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"
 
 - name: Remove | Show the objects that the teardown has left in the cloud
   ansible.builtin.debug:

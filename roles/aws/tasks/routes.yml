@@ -1,6 +1,16 @@
 ---
 - name: Routes | Create the routes that lead to the nodes
-  ansible.builtin.import_tasks: call_cloud.yml
+  cloudvip.ha.aws_objects:
+    step: create_routes
+    model: "{{ aws_model }}"
+    nodes: "{{ aws_nodes }}"
+    former: "{{ aws_former_nodes }}"
+    connection: "{{ __aws_connection }}"
+    settings: "{{ __aws_settings }}"
+    earlier: "{{ __aws_result | default({}) }}"
+  register: __aws_result
+  when: inventory_hostname == __aws_first_node
+  delegate_to: localhost
   vars:
-    __aws_title: Create the routes that lead to the nodes
-    __aws_function: create_cloud_routes
+    ansible_become: false
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"

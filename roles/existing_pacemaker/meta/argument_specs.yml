@@ -7,7 +7,7 @@ argument_specs:
       - Sets the fact C(existing_pacemaker_awaits_holder), which is true while a VIP with a public IP has no resource.
     author: The cloudvip authors
     version_added: "0.7.0"
-    options:
+    options: &options
       existing_pacemaker_model:
         description: The cluster's model, which the role P(cloudvip.ha.node#role) builds.
         type: dict
@@ -17,9 +17,11 @@ argument_specs:
       - A change of VIPs needs all of C(main).
     author: The cloudvip authors
     version_added: "0.7.0"
+    options: *options
   preflight:
     short_description: Refuse a change that would break a resource of the cluster, or close its ports
     description:
       - It changes nothing.
     author: The cloudvip authors
     version_added: "0.7.0"
+    options: *options

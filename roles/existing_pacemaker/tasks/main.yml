@@ -1,18 +1,20 @@
 ---
 - name: Read the cluster's resources, and check the node for drift
-  cloudvip.ha.call:
-    function: plan_existing_pacemaker
+  cloudvip.ha.role_plan:
+    role: existing_pacemaker
+    model: "{{ existing_pacemaker_model }}"
   register: __existing_pacemaker_plan
 
 # The resource names only the group, so Pacemaker sees no change that it could reload.
 - name: Apply VIP changes to the groups that this node holds
-  cloudvip.ha.call:
-    function: run_agent_command
+  cloudvip.ha.agent:
+    step: command
     argv: [/usr/sbin/cloudvip, apply]
 
 - name: Describe the resources that the cluster lacks
-  cloudvip.ha.call:
-    function: describe_lacking_resources
+  cloudvip.ha.pacemaker_cluster:
+    step: lacking_resources
+    model: "{{ existing_pacemaker_model }}"
   register: __existing_pacemaker_lacking
 
 - name: Show how to create the resources that the cluster lacks

@@ -1,5 +1,6 @@
 ---
 - name: Preflight | Refuse a change that would break a resource of the cluster, or close its ports
-  cloudvip.ha.call:
-    function: preflight_existing_pacemaker
+  cloudvip.ha.pacemaker_cluster:
+    step: preflight_existing
+    model: "{{ existing_pacemaker_model }}"
   become: true

@@ -1,7 +1,8 @@
 ---
 - name: Check the node for drift from the role's declared state
-  cloudvip.ha.call:
-    function: plan_external
+  cloudvip.ha.role_plan:
+    role: external
+    model: "{{ external_model }}"
   register: __external_plan
 
 - name: Stop Pacemaker if it currently manages the VIPs

@@ -1,5 +1,6 @@
 ---
 - name: Plan | Plan the firewall rules, and check the node for drift
-  cloudvip.ha.call:
-    function: plan_firewall
+  cloudvip.ha.role_plan:
+    role: firewall
+    model: "{{ firewall_model }}"
   register: __firewall_plan

@@ -1,7 +1,7 @@
 ---
 - name: Refuse to replace a keepalived setup that this role does not manage
-  cloudvip.ha.call:
-    function: refuse_foreign_keepalived
+  cloudvip.ha.keepalived_instances:
+    step: refuse_foreign
   register: __keepalived_owner
   become: true
 

@@ -9,8 +9,9 @@
   when: __keepalived_present_nodes is not subset(ansible_play_hosts)
 
 - name: Plan | Plan the VRRP instances, and check the node for drift
-  cloudvip.ha.call:
-    function: plan_keepalived
+  cloudvip.ha.role_plan:
+    role: keepalived
+    model: "{{ keepalived_model }}"
   register: __keepalived_plan
 
 - name: Plan | Skip clusters with a failed node

@@ -1,7 +1,7 @@
 ---
 - name: Start | Compare the running VRRP instances with the planned ones
-  cloudvip.ha.call:
-    function: plan_keepalived_transition
+  cloudvip.ha.keepalived_instances:
+    step: transition
   register: __keepalived_transition
 
 - name: Start | Skip clusters with a failed node

@@ -1,8 +1,6 @@
 ---
 - name: Stop | Have the node start cloudvip-vrrp.service again if this run ends while keepalived runs
-  cloudvip.ha.call:
-    function: arm_watchdog
-    runs: [systemctl stop, systemd-run --quiet]
+  cloudvip.ha.watchdog:
     unit: keepalived.service
     # With status 5, the run has got far enough to remove the unit.
     script: systemctl start cloudvip-vrrp.service || test $? = 5
@@ -20,8 +18,8 @@
   when: keepalived_nodes | default(ansible_play_hosts) | difference(keepalived_absent_nodes | default([]) + ansible_play_hosts) | length > 0
 
 - name: Stop | Check whether keepalived.conf is still the file that this role has written
-  cloudvip.ha.call:
-    function: find_keepalived_owner
+  cloudvip.ha.keepalived_instances:
+    step: owner
   register: __keepalived_owner
   become: true
 

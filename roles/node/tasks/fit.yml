@@ -1,7 +1,7 @@
 ---
 - name: Fit | Refuse a cluster if a node is unreachable, or is listed as absent but is running
-  cloudvip.ha.call:
-    function: compare_nodes
+  cloudvip.ha.cluster_model:
+    step: compare_nodes
   register: __node_cluster_nodes
   become: true
 
@@ -11,8 +11,8 @@
 
 # The playbook's next step attaches the interfaces of PODs, which changes the cloud. Find all other input errors before that.
 - name: Fit | Validate the VIPs against the nodes' interfaces and the other clusters
-  cloudvip.ha.call:
-    function: predict_model
+  cloudvip.ha.cluster_model:
+    step: predict
   register: __node_review
   when: inventory_hostname == __node_first_node
   any_errors_fatal: true

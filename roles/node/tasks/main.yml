@@ -1,7 +1,8 @@
 ---
 - name: Check the node for drift from the role's declared state
-  cloudvip.ha.call:
-    function: plan_node
+  cloudvip.ha.role_plan:
+    role: node
+    model: "{{ node_model }}"
   register: __node_plan
 
 - name: Install packages, and configure automatic updates, time synchronisation and sysctls, if the node has drifted

@@ -1,7 +1,7 @@
 ---
 - name: Model | Validate the VIPs against the interfaces of new PODs, and build the model
-  cloudvip.ha.call:
-    function: build_model
+  cloudvip.ha.cluster_model:
+    step: build
   register: __node_review
   when: inventory_hostname == __node_first_node
 

@@ -1,13 +1,13 @@
 ---
 - name: Preflight | Validate the inventory before connecting to any node
-  cloudvip.ha.call:
-    function: check_cluster_input
+  cloudvip.ha.cluster_model:
+    step: check_input
   # An inventory error stops the run for all clusters, whereas an unreachable node stops only its own cluster.
   any_errors_fatal: true
 
 - name: Preflight | Gather the node's identity and network interfaces
-  cloudvip.ha.call:
-    function: identify_node
+  cloudvip.ha.cluster_model:
+    step: identify_node
   register: __node_identity
   # The entry point `fit` reports unreachable nodes.
   any_errors_fatal: false

@@ -10,8 +10,8 @@
       register: __node_recorded
 
     - name: Prune | Find out whether the node's owner needs forwarding
-      cloudvip.ha.call:
-        function: plan_former_router
+      cloudvip.ha.operation:
+        step: plan_former_router
         before: "{{ __node_recorded.former_settings }}"
       register: __node_former_router
 

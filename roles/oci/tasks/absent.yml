@@ -1,9 +1,19 @@
 ---
-- name: Absent | Delete the cloud objects that the inventory no longer wants
-  ansible.builtin.import_tasks: call_cloud.yml
+- name: Absent | Delete the cloud objects that the inventory no longer wants, or untag adopted ones
+  cloudvip.ha.oci_objects:
+    step: delete_absent
+    model: "{{ oci_model }}"
+    nodes: "{{ oci_nodes }}"
+    former: "{{ oci_former_nodes }}"
+    connection: "{{ __oci_connection }}"
+    settings: "{{ __oci_settings }}"
+    earlier: "{{ __oci_result | default({}) }}"
+  register: __oci_result
+  when: inventory_hostname == __oci_present_nodes | first
+  delegate_to: localhost
   vars:
-    __oci_function: delete_absent_cloud_objects
-    __oci_title: Delete the cloud objects that the inventory no longer wants, or untag adopted ones
+    ansible_become: false
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"
 
 - name: Absent | Show the VIPs' public addresses, and any objects left in the cloud
   ansible.builtin.debug:

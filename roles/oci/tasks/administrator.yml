@@ -3,8 +3,8 @@
   when: __oci_result.found.for_administrator is defined
   block:
     - name: Administrator | Find out whether the nodes lack permissions
-      cloudvip.ha.call:
-        function: needs_oci_administrator
+      cloudvip.ha.oci_objects:
+        step: needs_administrator
         nodes: "{{ __oci_present_nodes }}"
         model: "{{ __oci_wanted_model | default(omit) }}"
         compartment_id: "{{ oci_compartment_id }}"

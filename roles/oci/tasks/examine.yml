@@ -1,9 +1,18 @@
 ---
-- name: Examine | Run the read-only comparison with the cloud
-  ansible.builtin.import_tasks: call_cloud.yml
+- name: Examine | Check that the cloud has all objects that clients and a failover need
+  cloudvip.ha.oci_objects:
+    step: examine
+    model: "{{ oci_model }}"
+    nodes: "{{ oci_nodes }}"
+    former: "{{ oci_former_nodes }}"
+    connection: "{{ __oci_connection }}"
+    settings: "{{ __oci_settings }}"
+  register: __oci_result
+  when: inventory_hostname == __oci_present_nodes | first
+  delegate_to: localhost
   vars:
-    __oci_function: examine_cloud
-    __oci_title: Check that the cloud has all objects that clients and a failover need
+    ansible_become: false
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"
 
 - name: Examine | Store the result of the cloud check for status.yml
   ansible.builtin.set_fact:

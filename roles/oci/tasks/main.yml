@@ -1,25 +1,43 @@
 ---
-# The module cloudvip.ha.oci_cluster does this role's work; call_cloud.yml runs it on the controller. It creates the dynamic group, the policy, the
-# security group and the reserved addresses. For plays of your own, oci_dynamic_group, oci_policy and oci_private_ip manage single objects.
-
-- name: Plan the cloud changes
-  ansible.builtin.import_tasks: call_cloud.yml
+# The tasks call the API from the controller, once for each cluster. They set the variable `ansible_become`, because one in the inventory would
+# override the keyword `become`.
+- name: Plan the cloud changes, and refuse to change objects that the cluster does not own
+  cloudvip.ha.oci_objects:
+    step: plan
+    model: "{{ oci_model }}"
+    nodes: "{{ oci_nodes }}"
+    former: "{{ oci_former_nodes }}"
+    connection: "{{ __oci_connection }}"
+    settings: "{{ __oci_settings }}"
+  register: __oci_result
+  when: inventory_hostname == __oci_present_nodes | first
+  delegate_to: localhost
   vars:
-    __oci_function: plan_cloud_objects
-    __oci_title: Plan the cloud changes, and refuse to change objects that the cluster does not own
+    ansible_become: false
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"
 
 - name: Refuse a VIP address that two clusters of this run both use
-  cloudvip.ha.call:
-    function: refuse_shared_addresses
+  cloudvip.ha.preflight:
+    step: shared_addresses
     plan: __oci_result
     objects: vips
   run_once: true
 
-- name: Create the missing cloud objects
-  ansible.builtin.import_tasks: call_cloud.yml
+- name: Create the dynamic group, the policy and the security group, and reserve the addresses
+  cloudvip.ha.oci_objects:
+    step: create
+    model: "{{ oci_model }}"
+    nodes: "{{ oci_nodes }}"
+    former: "{{ oci_former_nodes }}"
+    connection: "{{ __oci_connection }}"
+    settings: "{{ __oci_settings }}"
+    earlier: "{{ __oci_result | default({}) }}"
+  register: __oci_result
+  when: inventory_hostname == __oci_present_nodes | first
+  delegate_to: localhost
   vars:
-    __oci_function: create_cloud_objects
-    __oci_title: Reserve the addresses, and permit the nodes to move them and to reach each other
+    ansible_become: false
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"
 
 - name: Show the permissions that an administrator has to grant
   ansible.builtin.import_tasks: administrator.yml

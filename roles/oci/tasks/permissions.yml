@@ -10,8 +10,8 @@
     __oci_answering_nodes: "{{ __oci_present_nodes | select('in', ansible_play_hosts) | list }}"
   block:
     - name: Permissions | Compare the needed permissions with the policies
-      cloudvip.ha.call:
-        function: find_missing_oci_permissions
+      cloudvip.ha.oci_objects:
+        step: missing_permissions
         connection: "{{ __oci_connection }}"
         nodes: "{{ __oci_answering_nodes }}"
         tenancy_id: "{{ oci_tenancy_id }}"

@@ -10,8 +10,8 @@
     group/cloudvip.ha.oci: "{{ __oci_connection }}"
   block:
     - name: Pods | Find the PODs for which a node has no VNIC
-      cloudvip.ha.call:
-        function: plan_oci_pods
+      cloudvip.ha.oci_objects:
+        step: plan_pods
         connection: "{{ __oci_connection }}"
         nodes: "{{ oci_nodes }}"
         compartment_id: "{{ oci_compartment_id }}"
@@ -28,9 +28,8 @@
       when: __oci_new_pods.attachments | length > 0
 
     - name: Pods | Attach the missing VNICs
-      cloudvip.ha.call:
-        function: attach_oci_vnics
-        runs: [cloudvip.ha.oci_vnic_attachment]
+      cloudvip.ha.oci_objects:
+        step: attach_vnics
         connection: "{{ __oci_connection }}"
         compartment_id: "{{ oci_compartment_id }}"
         cluster: "{{ oci_cluster }}"

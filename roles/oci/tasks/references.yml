@@ -1,6 +1,16 @@
 ---
 - name: References | Create the VIPs' public IPs and route rules
-  ansible.builtin.import_tasks: call_cloud.yml
+  cloudvip.ha.oci_objects:
+    step: create_references
+    model: "{{ oci_model }}"
+    nodes: "{{ oci_nodes }}"
+    former: "{{ oci_former_nodes }}"
+    connection: "{{ __oci_connection }}"
+    settings: "{{ __oci_settings }}"
+    earlier: "{{ __oci_result | default({}) }}"
+  register: __oci_result
+  when: inventory_hostname == __oci_present_nodes | first
+  delegate_to: localhost
   vars:
-    __oci_function: create_cloud_references
-    __oci_title: Create the VIPs' public IPs and route rules
+    ansible_become: false
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"

@@ -1,9 +1,18 @@
 ---
 - name: Removable | Refuse a teardown that would delete cloud objects that others still use
-  ansible.builtin.import_tasks: call_cloud.yml
+  cloudvip.ha.oci_objects:
+    step: check_teardown
+    model: "{{ oci_model }}"
+    nodes: "{{ oci_nodes }}"
+    former: "{{ oci_former_nodes }}"
+    connection: "{{ __oci_connection }}"
+    settings: "{{ __oci_settings }}"
+  register: __oci_result
+  when: inventory_hostname == __oci_present_nodes | first
+  delegate_to: localhost
   vars:
-    __oci_function: check_cloud_teardown
-    __oci_title: Refuse a teardown that would delete cloud objects that others still use
+    ansible_become: false
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"
 
 - name: Removable | Store what a teardown would delete, for its question
   ansible.builtin.set_fact:

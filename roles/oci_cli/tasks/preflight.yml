@@ -5,8 +5,8 @@
   when: ansible_facts['pkg_mgr'] is not defined or ansible_facts['os_family'] is not defined
 
 - name: Preflight | Plan the installation, and refuse if a prerequisite is missing
-  cloudvip.ha.call:
-    function: plan_oci_cli
+  cloudvip.ha.preflight:
+    step: oci_cli
     state: "{{ oci_cli_state }}"
     has_index: "{{ oci_cli_index_url is truthy }}"
     megabytes: "{{ __oci_cli_megabytes }}"

@@ -1,9 +1,19 @@
 ---
 - name: Absent | Delete the cloud objects that the cluster no longer needs
-  ansible.builtin.import_tasks: call_cloud.yml
+  cloudvip.ha.openstack_objects:
+    step: delete_absent
+    model: "{{ openstack_model }}"
+    nodes: "{{ openstack_nodes }}"
+    former: "{{ openstack_former_nodes }}"
+    connection: "{{ __openstack_connection }}"
+    settings: "{{ __openstack_all_settings }}"
+    earlier: "{{ __openstack_result | default({}) }}"
+  register: __openstack_result
+  when: inventory_hostname == __openstack_present_nodes | first
+  delegate_to: localhost
   vars:
-    __openstack_function: delete_absent_cloud_objects
-    __openstack_title: Delete the cloud objects that the cluster no longer needs
+    ansible_become: false
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"
 
 - name: Absent | Show the VIPs' public addresses, and any objects left in the cloud
   ansible.builtin.debug:

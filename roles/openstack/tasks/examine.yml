@@ -1,9 +1,18 @@
 ---
-- name: Examine | Run the read-only comparison with the cloud
-  ansible.builtin.import_tasks: call_cloud.yml
+- name: Examine | Check that the cloud has all objects that clients and a failover need
+  cloudvip.ha.openstack_objects:
+    step: examine
+    model: "{{ openstack_model }}"
+    nodes: "{{ openstack_nodes }}"
+    former: "{{ openstack_former_nodes }}"
+    connection: "{{ __openstack_connection }}"
+    settings: "{{ __openstack_all_settings }}"
+  register: __openstack_result
+  when: inventory_hostname == __openstack_present_nodes | first
+  delegate_to: localhost
   vars:
-    __openstack_function: examine_cloud
-    __openstack_title: Check that the cloud has all objects that clients and a failover need
+    ansible_become: false
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"
 
 - name: Examine | Store the result of the cloud check for status.yml
   ansible.builtin.set_fact:

@@ -28,14 +28,23 @@
   when: __openstack_credential.msg is defined and __openstack_credential.problems is undefined
 
 - name: Plan the cloud changes, and refuse changes that the cloud would reject
-  ansible.builtin.import_tasks: call_cloud.yml
+  cloudvip.ha.openstack_objects:
+    step: plan
+    model: "{{ openstack_model }}"
+    nodes: "{{ openstack_nodes }}"
+    former: "{{ openstack_former_nodes }}"
+    connection: "{{ __openstack_connection }}"
+    settings: "{{ __openstack_all_settings }}"
+  register: __openstack_result
+  when: inventory_hostname == __openstack_present_nodes | first
+  delegate_to: localhost
   vars:
-    __openstack_function: plan_cloud_objects
-    __openstack_title: Plan the cloud changes, and refuse changes that the cloud would reject
+    ansible_become: false
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"
 
 - name: Refuse a VIP address that two clusters of this run both use
-  cloudvip.ha.call:
-    function: refuse_shared_addresses
+  cloudvip.ha.preflight:
+    step: shared_addresses
     plan: __openstack_result
     objects: vips
   run_once: true
@@ -46,10 +55,20 @@
   when: __openstack_result.found.notices | default([]) | length > 0
 
 - name: Create the missing cloud objects
-  ansible.builtin.import_tasks: call_cloud.yml
+  cloudvip.ha.openstack_objects:
+    step: create
+    model: "{{ openstack_model }}"
+    nodes: "{{ openstack_nodes }}"
+    former: "{{ openstack_former_nodes }}"
+    connection: "{{ __openstack_connection }}"
+    settings: "{{ __openstack_all_settings }}"
+    earlier: "{{ __openstack_result | default({}) }}"
+  register: __openstack_result
+  when: inventory_hostname == __openstack_present_nodes | first
+  delegate_to: localhost
   vars:
-    __openstack_function: create_cloud_objects
-    __openstack_title: Create the missing cloud objects
+    ansible_become: false
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"
 
 - name: Store the VIPs' Neutron ports, and the model with the cloud's IDs
   ansible.builtin.set_fact:

@@ -1,6 +1,15 @@
 ---
 - name: Members | Check that the nodes are the cluster's members as recorded in the cloud
-  ansible.builtin.import_tasks: call_cloud.yml
+  cloudvip.ha.openstack_objects:
+    step: check_members
+    model: "{{ openstack_model }}"
+    nodes: "{{ openstack_nodes }}"
+    former: "{{ openstack_former_nodes }}"
+    connection: "{{ __openstack_connection }}"
+    settings: "{{ __openstack_all_settings }}"
+  register: __openstack_result
+  when: inventory_hostname == __openstack_present_nodes | first
+  delegate_to: localhost
   vars:
-    __openstack_function: check_cloud_members
-    __openstack_title: Check that the nodes are the cluster's members as recorded in the cloud
+    ansible_become: false
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"

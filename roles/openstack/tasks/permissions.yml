@@ -10,8 +10,8 @@
     __openstack_answering_nodes: "{{ __openstack_present_nodes | select('in', ansible_play_hosts) | list }}"
   block:
     - name: Permissions | Check the nodes' allowed address pairs and security group
-      cloudvip.ha.call:
-        function: find_openstack_failures
+      cloudvip.ha.openstack_objects:
+        step: find_failures
         connection: "{{ __openstack_connection }}"
         nodes: "{{ __openstack_answering_nodes }}"
         vips: "{{ openstack_vips }}"

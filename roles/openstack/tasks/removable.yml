@@ -1,9 +1,18 @@
 ---
 - name: Removable | Refuse a teardown that would harm another cluster
-  ansible.builtin.import_tasks: call_cloud.yml
+  cloudvip.ha.openstack_objects:
+    step: check_teardown
+    model: "{{ openstack_model }}"
+    nodes: "{{ openstack_nodes }}"
+    former: "{{ openstack_former_nodes }}"
+    connection: "{{ __openstack_connection }}"
+    settings: "{{ __openstack_all_settings }}"
+  register: __openstack_result
+  when: inventory_hostname == __openstack_present_nodes | first
+  delegate_to: localhost
   vars:
-    __openstack_function: check_cloud_teardown
-    __openstack_title: Refuse a teardown that would harm another cluster
+    ansible_become: false
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"
 
 - name: Removable | Store what a teardown would delete, for its question
   ansible.builtin.set_fact:

@@ -1,9 +1,18 @@
 ---
 - name: Remove | Delete the cluster's cloud objects
-  ansible.builtin.import_tasks: call_cloud.yml
+  cloudvip.ha.openstack_objects:
+    step: delete_all
+    model: "{{ openstack_model }}"
+    nodes: "{{ openstack_nodes }}"
+    former: "{{ openstack_former_nodes }}"
+    connection: "{{ __openstack_connection }}"
+    settings: "{{ __openstack_all_settings }}"
+  register: __openstack_result
+  when: inventory_hostname == __openstack_present_nodes | first
+  delegate_to: localhost
   vars:
-    __openstack_function: delete_all_cloud_objects
-    __openstack_title: Delete the cluster's cloud objects
+    ansible_become: false
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"
 
 - name: Remove | Show the objects that the teardown has left in the cloud
   ansible.builtin.debug:

@@ -12,3 +12,8 @@ __openstack_settings:
   cluster: "{{ openstack_cluster }}"
   security: "{{ openstack_security | bool }}"
   security_group: "{{ openstack_security_group }}"
+
+__openstack_extra_settings:
+  external_network: "{{ openstack_external_network }}"
+  problems: "{{ __openstack_credential.problems | default([]) }}"
+__openstack_all_settings: "{{ __openstack_settings | combine(__openstack_extra_settings) }}"

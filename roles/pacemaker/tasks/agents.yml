@@ -15,6 +15,7 @@
       lock_timeout: 300
 
 - name: Agents | Refuse services whose resource agent is still missing
-  cloudvip.ha.call:
-    function: refuse_missing_agents
+  cloudvip.ha.pacemaker_cluster:
+    step: check_agents
+    model: "{{ pacemaker_model }}"
   when: not ansible_check_mode

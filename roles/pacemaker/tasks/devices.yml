@@ -1,7 +1,7 @@
 ---
 - name: Devices | Test the fence devices by reading the other nodes' power state, if the fence agents are installed
-  cloudvip.ha.call:
-    function: try_fence_devices
+  cloudvip.ha.pacemaker_cluster:
+    step: try_fence_devices
     model: "{{ pacemaker_model }}"
     nodes: "{{ __pacemaker_present_nodes }}"
     may_install: true
@@ -31,8 +31,8 @@
           lock_timeout: 300
 
     - name: Devices | Test the fence devices by reading the other nodes' power state
-      cloudvip.ha.call:
-        function: try_fence_devices
+      cloudvip.ha.pacemaker_cluster:
+        step: try_fence_devices
         model: "{{ pacemaker_model }}"
         nodes: "{{ __pacemaker_present_nodes }}"
       when: not ansible_check_mode

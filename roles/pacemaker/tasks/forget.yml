@@ -6,8 +6,9 @@
       ansible.builtin.import_tasks: state.yml
 
     - name: Forget | Refuse a node that is still online, and plan corosync.conf without it
-      cloudvip.ha.call:
-        function: plan_forgetting_node
+      cloudvip.ha.pacemaker_cluster:
+        step: plan_forgetting
+        model: "{{ pacemaker_model }}"
       register: __pacemaker_plan
       become: true
 

@@ -6,8 +6,9 @@
   register: __pacemaker_state
 
 - name: Leave | Check whether this role has built the node's cluster
-  cloudvip.ha.call:
-    function: find_pacemaker_owner
+  cloudvip.ha.pacemaker_cluster:
+    step: owner
+    model: "{{ pacemaker_model }}"
   register: __pacemaker_owner
 
 - name: Leave | Stop the cluster's daemons for good

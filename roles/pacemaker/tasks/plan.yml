@@ -3,8 +3,9 @@
   ansible.builtin.import_tasks: state.yml
 
 - name: Plan | Refuse changes that would harm the cluster, and check the node for drift
-  cloudvip.ha.call:
-    function: plan_pacemaker
+  cloudvip.ha.role_plan:
+    role: pacemaker
+    model: "{{ pacemaker_model }}"
   register: __pacemaker_plan
   become: true
 

@@ -4,10 +4,9 @@
   when: __pacemaker_present_nodes is not subset(ansible_play_hosts)
 
 - name: Resources | Write the cluster properties and VIP groups to the CIB in one transaction
-  cloudvip.ha.call:
-    function: apply_cib
-    # The method `cib` of `PacemakerPlanner` builds the module's options from the role's inputs.
-    runs: [cloudvip.ha.pacemaker_cib]
+  cloudvip.ha.pacemaker_cluster:
+    step: resources
+    model: "{{ pacemaker_model }}"
   register: __pacemaker_applied
   when: inventory_hostname == __pacemaker_first_node
 

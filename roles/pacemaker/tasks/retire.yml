@@ -3,8 +3,9 @@
   ansible.builtin.import_tasks: state.yml
 
 - name: Retire | Refuse to stop resources that are not cloudvip's
-  cloudvip.ha.call:
-    function: plan_pacemaker_stop
+  cloudvip.ha.pacemaker_cluster:
+    step: plan_stop
+    model: "{{ pacemaker_model }}"
   register: __pacemaker_plan
   become: true
 

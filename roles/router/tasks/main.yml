@@ -1,7 +1,8 @@
 ---
 - name: Check the node for drift from the role's declared state
-  cloudvip.ha.call:
-    function: plan_router
+  cloudvip.ha.role_plan:
+    role: router
+    model: "{{ router_model }}"
   register: __router_plan
 
 - name: Install, configure and start the router services, if the node has drifted

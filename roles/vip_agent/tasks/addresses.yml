@@ -1,5 +1,5 @@
 ---
 - name: Addresses | Apply the interfaces' addresses, routing tables and policy routing rules
-  cloudvip.ha.call:
-    function: run_agent_command
+  cloudvip.ha.agent:
+    step: command
     argv: [/usr/sbin/cloudvip, interfaces, apply]

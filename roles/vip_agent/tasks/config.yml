@@ -1,14 +1,14 @@
 ---
 - name: Config | Build the content of config.json
-  cloudvip.ha.call:
-    function: plan_agent_config
+  cloudvip.ha.role_plan:
+    role: vip_agent
+    model: "{{ vip_agent_model }}"
+    drift: false
   register: __vip_agent_plan
 
 - name: Config | Test the new config.json without replacing the installed file
-  cloudvip.ha.call:
-    function: try_configuration
-    # Both touch only the trial's temporary directory.
-    runs: [cloudvip.ha.files, rm -rf]
+  cloudvip.ha.agent:
+    step: try_configuration
     python: "{{ vip_agent_python }}"
     files: "{{ __vip_agent_trial_files }}"
     timeout: "{{ vip_agent_prove_timeout }}"

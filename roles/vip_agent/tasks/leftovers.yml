@@ -1,7 +1,9 @@
 ---
 - name: Leftovers | Plan the node's configuration without the removed VIPs and groups
-  cloudvip.ha.call:
-    function: plan_agent_cleanup
+  cloudvip.ha.role_plan:
+    role: vip_agent
+    model: "{{ vip_agent_model }}"
+    final: true
   register: __vip_agent_plan
 
 - name: Leftovers | Rewrite config.json without the VIPs' former groups and interfaces

@@ -1,7 +1,8 @@
 ---
 - name: Plan | Check the node for drift from the role's declared state
-  cloudvip.ha.call:
-    function: plan_agent
+  cloudvip.ha.role_plan:
+    role: vip_agent
+    model: "{{ vip_agent_model }}"
   register: __vip_agent_plan
 
 - name: Plan | Skip clusters with a failed node

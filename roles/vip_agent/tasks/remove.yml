@@ -27,8 +27,11 @@
     - not ansible_check_mode
   block:
     - name: Remove | Plan a configuration without VIPs
-      cloudvip.ha.call:
-        function: plan_agent_removal
+      cloudvip.ha.role_plan:
+        role: vip_agent
+        model: "{{ vip_agent_model }}"
+        final: true
+        drift: false
       register: __vip_agent_plan
 
     # `cloudvip release` makes no API call, so this works even if the cloud is unreachable. A foreign cluster has no resource of ours any more, so a

@@ -7,8 +7,7 @@
   register: __vip_agent_engine_trial
 
 - name: Service_checks | Enable the new service checks, unless one has failed
-  cloudvip.ha.call:
-    function: enable_service_checks
-    runs: [cloudvip.ha.files]
+  cloudvip.ha.agent:
+    step: enable_service_checks
     model: "{{ vip_agent_model }}"
     registered: __vip_agent_engine_trial

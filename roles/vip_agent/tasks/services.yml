@@ -18,9 +18,8 @@
       register: __vip_agent_stopped
 
     - name: Services | If a health check needs a stopped service, start the services again and refuse the change
-      cloudvip.ha.call:
-        function: review_checks_without_services
-        runs: [systemctl start]
+      cloudvip.ha.agent:
+        step: review_checks_without_services
         model: "{{ vip_agent_model }}"
         registered: __vip_agent_stopped
 

@@ -1,9 +1,7 @@
 ---
 - name: Trial | Test the new agent and configuration without replacing the installed version
-  cloudvip.ha.call:
-    function: try_program
-    # Both touch only the trial's temporary directory.
-    runs: [cloudvip.ha.files, rm -rf]
+  cloudvip.ha.agent:
+    step: try_program
     program: "{{ __vip_agent_program }}"
     files: "{{ __vip_agent_trial_files }}"
     drift: "{{ __vip_agent_plan.drift }}"

@@ -9,8 +9,8 @@
   register: __vip_agent_check_trial
 
 - name: Try | Refuse health checks that fail on a holder or on all standbys
-  cloudvip.ha.call:
-    function: review_checks_before_run
+  cloudvip.ha.agent:
+    step: review_checks
     model: "{{ vip_agent_model }}"
     node: "{{ vip_agent_node }}"
     registered: __vip_agent_check_trial

@@ -1,9 +1,7 @@
 ---
 - name: Verify | Wait until the cloud and this node's interfaces agree on where each VIP is
-  cloudvip.ha.call:
-    function: verify_node
-    # The command runs only if the node's VIPs differ from the model.
-    runs: [/usr/sbin/cloudvip apply]
+  cloudvip.ha.agent:
+    step: verify
     model: "{{ vip_agent_model }}"
     node: "{{ vip_agent_node }}"
     fact: "{{ vip_agent_vnic }}"
@@ -16,8 +14,8 @@
   when: __vip_agent_status.has_leftovers
 
 - name: Verify | Compare the status of all nodes, and fail if a VIP group has several holders
-  cloudvip.ha.call:
-    function: compare_statuses
+  cloudvip.ha.agent:
+    step: compare_holders
     model: "{{ vip_agent_model }}"
     registered: __vip_agent_status
 

@@ -97,18 +97,18 @@ def test_an_exception_in_any_action_plugin_is_shown_with_its_type_message_and_lo
 
 def test_the_final_summary_shows_the_exception_of_a_module_that_an_action_plugin_has_called(collection):
     place = collection.break_module("oci_cluster", LEAK)
-    collection.replace_act("call", "return self.module_or_refuse('cloudvip.ha.oci_cluster', {})")
+    collection.replace_act("watchdog", "return self.module_or_refuse('cloudvip.ha.oci_cluster', {})")
 
-    end = collection.play([{"cloudvip.ha.call": {}}]).partition("PLAY RECAP")[2]
+    end = collection.play([{"cloudvip.ha.watchdog": {}}]).partition("PLAY RECAP")[2]
 
     assert f"Unexpected LookupError: cannot use … or … (in {place}, main)" in end
     assert "playbooks/report.yml" in end
 
 
-@pytest.mark.parametrize("task", ["oci_cluster", "call"])
+@pytest.mark.parametrize("task", ["oci_cluster", "watchdog"])
 def test_the_summary_shows_the_error_of_a_module_that_crashes_during_its_import(collection, task):
     collection.add("plugins/modules/oci_cluster.py", "raise LookupError('a broken import')")
-    collection.replace_act("call", "return self.module_or_refuse('cloudvip.ha.oci_cluster', {})")
+    collection.replace_act("watchdog", "return self.module_or_refuse('cloudvip.ha.oci_cluster', {})")
 
     assert "a broken import" in collection.play([{f"cloudvip.ha.{task}": {}}]).partition("PLAY RECAP")[2]
 
@@ -117,13 +117,13 @@ def test_secrets_are_masked_with_vvv_and_an_exception_is_shown_despite_no_log(co
     in_module = collection.add(
         "plugins/modules/fence_device_info.py", "def query(device):\n    raise ValueError(device)"
     )
-    in_action = collection.replace_act("call", f"raise LookupError({LEAK!r})")
+    in_action = collection.replace_act("watchdog", f"raise LookupError({LEAK!r})")
     devices = json.dumps({"n1": {"agent": "fence_absent", "options": {"key": DEVICE_PASSWORD}}})
     (collection.folder / "devices").write_text(f" {devices}")
     arguments = {"devices": "{{ lookup('file', 'devices') }}", "nodes": ["n1"]}
     tasks = [
         {"cloudvip.ha.fence_device_info": arguments, "ignore_errors": True},
-        {"cloudvip.ha.call": {}, "no_log": True},
+        {"cloudvip.ha.watchdog": {}, "no_log": True},
     ]
 
     output = collection.play(tasks, "-vvv")

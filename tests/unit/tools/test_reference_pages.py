@@ -1,10 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The generated parts of the roles' READMEs, and the index of the functions that tasks call."""
+"""The generated parts of the roles' READMEs."""
 
 import re
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.action.call import FUNCTIONS
 
 from tools import reference
 
@@ -36,10 +35,3 @@ def test_a_readme_shows_a_jinja_default_as_the_plain_words_from_the_variable_s_d
 def test_a_templated_default_without_an_explanation_is_refused():
     with pytest.raises(SystemExit, match="pause: its default is a template"):
         reference.input_row("pause", {"type": "float", "description": "Seconds."}, "{{ x * 1.5 }}")
-
-
-def test_the_function_index_lists_each_function_once_with_a_link_to_its_definition():
-    rows = re.findall(r"(?m)^\| `(\w+)` \| \[.+?\]\((.+?)\) \| \w", reference.function_index())
-
-    assert [name for name, _ in rows] == sorted(FUNCTIONS)
-    assert all(f"def {name}(" in (reference.FUNCTION_INDEX.parent / path).read_text() for name, path in rows)

@@ -96,6 +96,3 @@ def needs_oci_administrator(
 def _failures(task: Action, nodes: list[str]) -> list[dict[str, Any]]:
     """Return the failures that `cloudvip doctor` has found on the nodes."""
     return [failure for node in nodes for failure in task.variable_of(node, "vip_agent_failures", [])]
-
-
-FUNCTIONS = (plan_oci_pods, attach_oci_vnics, find_missing_oci_permissions, needs_oci_administrator)

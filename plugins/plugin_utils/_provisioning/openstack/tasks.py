@@ -27,6 +27,3 @@ def find_openstack_failures(
     client = CloudClient(task, {**task.module_defaults("openstack"), **explicit(connection)})
     examined = client.attempts("openstack_cluster", options, check_mode=True)[-1]
     return {"failures": openstack_failures(examined, examined, facts), "notices": examined.get("notices", [])}
-
-
-FUNCTIONS = (find_openstack_failures,)

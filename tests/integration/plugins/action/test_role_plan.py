@@ -15,7 +15,7 @@ FILES = [
     {"src": "motd.j2", "dest": "{{ home }}/extra", "wanted": "{{ extra }}"},
 ]
 MAIN = [
-    {"cloudvip.ha.call": {"function": "plan_node"}, "register": "__node_plan"},
+    {"cloudvip.ha.role_plan": {"role": "node", "model": {}}, "register": "__node_plan"},
     {"include_tasks": "converge.yml", "when": "drift.found"},
 ]
 CONVERGE = [

@@ -4,7 +4,7 @@
 import json
 from types import SimpleNamespace
 
-from ansible_collections.cloudvip.ha.plugins.action.call import ActionModule
+from ansible_collections.cloudvip.ha.plugins.action.agent import ActionModule as Agent
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base import action as base
 
 
@@ -13,8 +13,8 @@ def said(value, rc=0):
     return {"rc": rc, "stdout": json.dumps(value), "stderr": ""}
 
 
-def action(monkeypatch, answer, node="vr1"):
-    """Return the `call` action with a fake clock, whose commands are answered by `answer`.
+def action(monkeypatch, answer, node="vr1", kind=Agent):
+    """Return an action with a fake clock, whose commands are answered by `answer`.
 
     The action records its commands in `calls`, and its progress messages in `told`.
     """
@@ -24,7 +24,7 @@ def action(monkeypatch, answer, node="vr1"):
         clock.now += seconds
 
     monkeypatch.setattr(base, "time", SimpleNamespace(monotonic=lambda: clock.now, sleep=sleep))
-    made = object.__new__(ActionModule)
+    made = object.__new__(kind)
     made.calls, made.told = [], []
 
     def command(argv):

@@ -16,7 +16,7 @@ def test_a_command_with_output_reports_changed_and_a_failed_one_keeps_its_stderr
 ):
     task = action(monkeypatch, lambda _calls: {"rc": rc, "stdout": stdout, "stderr": "why"})
 
-    result = task.act(function="run_agent_command", argv=["cloudvip", "adopt"])
+    result = task.act(step="command", argv=["cloudvip", "adopt"])
 
     assert (result.get("changed", False), result.get("failed", False), result["stderr"]) == (changed, failed, "why")
 
@@ -25,4 +25,4 @@ def test_check_mode_runs_nothing(monkeypatch):
     task = action(monkeypatch, None)
     vars(task)["_task"].check_mode = True
 
-    assert (task.act(function="run_agent_command", argv=["cloudvip", "adopt"]), task.calls) == ({}, [])
+    assert (task.act(step="command", argv=["cloudvip", "adopt"]), task.calls) == ({}, [])

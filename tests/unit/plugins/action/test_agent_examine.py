@@ -14,7 +14,7 @@ CLUSTER = {**LINK, "subject": "cluster"}
 
 def examine(monkeypatch, *looks, cluster=False):
     made = action(monkeypatch, lambda calls: said(looks[min(len(calls), len(looks)) - 1], 1))
-    return made, made.act(function="run_doctor", cluster=cluster, timeout=300)["failures"]
+    return made, made.act(step="doctor", cluster=cluster, timeout=300)["failures"]
 
 
 def test_progress_is_reported_while_a_node_waits_for_an_iam_permission_to_take_effect(monkeypatch):

@@ -26,7 +26,7 @@ def verify(monkeypatch, *answers, had=("10.0.0.4",)):
     made = action(monkeypatch, lambda calls: answers[min(len(calls), len(answers)) - 1])
     monkeypatch.setattr(network, "retired", lambda *_: set())
     vnic = {"vips": had}
-    return made, made.act(function="verify_node", model=MODEL, node="vr1", fact=vnic, timeout=120)
+    return made, made.act(step="verify", model=MODEL, node="vr1", fact=vnic, timeout=120)
 
 
 @pytest.mark.parametrize(("had", "leftovers"), [(("10.0.0.4",), False), ((), False), (("10.0.0.9",), True)])

@@ -24,7 +24,7 @@ def test_services_stopped_to_try_a_health_check_are_started_again_if_it_fails_on
     task = with_reports(monkeypatch, vr1=stopped, vr2={**stopped, "broken": {"page": "refused"}})
 
     with pytest.raises(RefusalError, match="page fails on vr2 without web"):
-        task.act(function="review_checks_without_services", model=MODEL, registered="tried")
+        task.act(step="review_checks_without_services", model=MODEL, registered="tried")
 
     assert task.calls == ["start web.service"]
 
@@ -33,7 +33,7 @@ def test_a_services_health_check_is_installed_only_if_it_passes_on_the_node_that
     def review(problem):
         task = with_reports(monkeypatch, vr1={"tried": {}}, vr2={"tried": {"web": problem}})
         task.module = lambda _name, options: options
-        return task.act(function="enable_service_checks", model=MODEL, registered="tried")
+        return task.act(step="enable_service_checks", model=MODEL, registered="tried")
 
     assert len(review("")["files"]) == 1
     with pytest.raises(RefusalError, match="fails on vr2: refused"):

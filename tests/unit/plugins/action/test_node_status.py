@@ -2,6 +2,7 @@
 """A playbook waits for a node only while waiting can help."""
 
 import pytest
+from ansible_collections.cloudvip.ha.plugins.action.cluster_status import ActionModule
 
 from tests.unit.plugins.action.acting import action, said
 
@@ -12,9 +13,9 @@ pytestmark = pytest.mark.ansible
 def test_the_wait_for_a_node_in_standby_or_maintenance_is_cut_short(monkeypatch, kind, polls):
     reasons = [{"text": "why", "remedy": "how", "temporary": True, "kind": kind}]
     status = {"would_take_over": False, "reasons": reasons, "groups": {}}
-    task = action(monkeypatch, lambda _calls: said(status))
+    task = action(monkeypatch, lambda _calls: said(status), kind=ActionModule)
 
-    result = task.act(function="read_node_status", wait=120)
+    result = task.act(step="read", wait=120)
 
     assert "why" in result["obstacle"]
     assert len(task.calls) == polls
@@ -25,8 +26,8 @@ def test_before_a_vip_move_the_doctor_command_runs_and_only_temporary_problems_a
     monkeypatch, is_temporary, polls
 ):
     reasons = [{"text": "why", "remedy": "how", "temporary": is_temporary, "kind": ""}]
-    task = action(monkeypatch, lambda _calls: said({"reasons": reasons, "groups": {}}))
+    task = action(monkeypatch, lambda _calls: said({"reasons": reasons, "groups": {}}), kind=ActionModule)
 
-    task.act(function="read_node_status", wait=70, fresh=True)
+    task.act(step="read", wait=70, fresh=True)
 
     assert task.calls == ["doctor --json", *["status --json"] * polls]

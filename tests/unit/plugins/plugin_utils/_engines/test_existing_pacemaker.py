@@ -95,11 +95,10 @@ def printed(plans, **settings):
     built = {**model({}, engine=ENGINE), **settings}
     task = SimpleNamespace(
         node="n0",
-        variable=lambda _: built,
         in_play=list,
         variable_of=lambda node, _: {"runs": True, "node_name": "", "groups": [], "lacks_device": False} | plans[node],
     )
-    return describe_lacking_resources(task)
+    return describe_lacking_resources(task, model=built)
 
 
 def test_the_three_forms_describe_the_same_resources_with_pacemakers_names_of_the_nodes():

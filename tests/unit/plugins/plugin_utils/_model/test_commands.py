@@ -8,9 +8,10 @@ import subprocess
 from typing import Any
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.review import vip_problems
 from hypothesis import given, settings
 from hypothesis import strategies as st
+
+from tests.unit.plugins.models import vip_problems
 
 VIPS = [{"name": "web", "address": "10.0.0.50/24"}]
 PLACES = {

@@ -1,0 +1,26 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Read the nodes' status and history, and give the verdict. Nothing is changed."""
+
+from __future__ import annotations
+
+from ..plugin_utils._base.action import StepAction, Steps
+from ..plugin_utils._run.operations import merge_histories
+from ..plugin_utils._run.verdict import judge_clusters, read_node_status
+
+STEPS: Steps = {
+    "read": read_node_status,
+    "judge": judge_clusters,
+    "merge_histories": merge_histories,
+}
+
+
+class ActionModule(StepAction):
+    """Runs one of the steps.
+
+    :param hosts: the nodes whose clusters are judged
+    :param present: the cluster's nodes that are not listed as absent
+    :param results: the variable in which each node has registered the output of `cloudvip history --json`
+    """
+
+    steps = STEPS

@@ -1,0 +1,30 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Compare a node's keepalived.conf and running VRRP instances with the wanted ones.
+
+The inputs are the variables of the role `keepalived`. Nothing is changed: the role's other tasks write the file and
+reload keepalived.
+"""
+
+from __future__ import annotations
+
+from ..plugin_utils._base.action import StepAction, Steps
+from ..plugin_utils._roles.keepalived import (
+    find_keepalived_owner,
+    plan_keepalived_transition,
+    preflight_keepalived,
+    refuse_foreign_keepalived,
+)
+
+STEPS: Steps = {
+    "preflight": preflight_keepalived,
+    "owner": find_keepalived_owner,
+    "refuse_foreign": refuse_foreign_keepalived,
+    "transition": plan_keepalived_transition,
+}
+
+
+class ActionModule(StepAction):
+    """Runs one of the steps."""
+
+    steps = STEPS

@@ -1,0 +1,42 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Check a Pacemaker cluster, and register the VIP groups and services as its resources.
+
+Beside the model, the steps read the inputs of the role `pacemaker`, such as `pacemaker_properties`. Only the step
+`resources` changes anything. The role's other tasks write corosync.conf and start the cluster.
+"""
+
+from __future__ import annotations
+
+from ..plugin_utils._base.action import StepAction, Steps
+from ..plugin_utils._roles.existing_pacemaker import describe_lacking_resources, preflight_existing_pacemaker
+from ..plugin_utils._roles.pacemaker import (
+    apply_cib,
+    find_pacemaker_owner,
+    plan_forgetting_node,
+    plan_pacemaker_stop,
+    preflight_pacemaker,
+    refuse_missing_agents,
+    try_fence_devices,
+)
+
+STEPS: Steps = {
+    "preflight": preflight_pacemaker,
+    "owner": find_pacemaker_owner,
+    "check_agents": refuse_missing_agents,
+    "try_fence_devices": try_fence_devices,
+    "resources": apply_cib,
+    "plan_stop": plan_pacemaker_stop,
+    "plan_forgetting": plan_forgetting_node,
+    "preflight_existing": preflight_existing_pacemaker,
+    "lacking_resources": describe_lacking_resources,
+}
+
+
+class ActionModule(StepAction):
+    """Runs one of the steps.
+
+    :param may_install: whether the role can still install a missing fence agent
+    """
+
+    steps = STEPS

@@ -1,0 +1,35 @@
+#!/usr/bin/python
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# `make reference` writes this page from plugins/action/run_plan.py, which has the code.
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: run_plan
+short_description: Find out which roles have work in a run of site.yml (internal)
+version_added: 0.9.0
+author: The cloudvip authors (!UNKNOWN)
+description:
+  - Nothing is changed.
+  - Internal to the collection.
+options:
+  step:
+    description: What to do.
+    type: str
+    required: true
+    choices:
+      survey: Return the node's C(Survey). Needs root. Raises RefusalError if the new engine
+        configuration is harmful.
+      choose: Plan the run for all clusters. Call it once, when each node has the result of
+        C(survey_node) in C(run_survey).
+  model:
+    description: The cluster's model, which the role C(node) builds. For V(survey).
+    type: dict
+"""
+
+EXAMPLES = r"""
+- name: Detect each role's drift on the node
+  cloudvip.ha.run_plan:
+    step: survey
+    model: '{{ cloudvip_model }}'
+"""
