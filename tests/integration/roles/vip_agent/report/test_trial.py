@@ -9,6 +9,7 @@ import sys
 import pytest
 from ansible_collections.cloudvip.ha.plugins.modules.files import Program, pack
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent import trial as _trial
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles.files import sources
 from jinja2 import Environment, FileSystemLoader
 
 from tests.unit.interpreter import ROOT
@@ -26,9 +27,8 @@ def stage(directory, library):
     for file in _trial.candidate(files):
         text = file["content"].replace(_trial.DIRECTORY, str(directory))
         (directory / file["path"].rpartition("/")[2]).write_text(text)
-    sources = files.sources(str(library))
     archive = directory / "cloudvip.zip"
-    archive.write_bytes(pack(archive, Program(sources, sys.executable)))
+    archive.write_bytes(pack(archive, Program(sources(str(library)), sys.executable)))
     argv = [sys.executable, "-IS", directory / "cloudvip", "trial", directory]
     done = subprocess.run(argv, capture_output=True, text=True, check=False)
     return _trial.failures({"rc": done.returncode, "stdout": done.stdout, "stderr": done.stderr})
@@ -44,7 +44,7 @@ def stage(directory, library):
 )
 @pytest.mark.root
 def test_the_pre_install_test_of_a_new_agent_fails_if_one_of_its_python_modules_cannot_be_imported(tmp_path, module):
-    library = shutil.copytree(ROOT / "roles/vip_agent/files/lib/cloudvip", tmp_path / "library")
+    library = shutil.copytree(ROOT / "roles/vip_agent/files/lib/cloudvip", tmp_path / "library/cloudvip")
     if module:
         with (library / module).open("a") as source:
             source.write("import only_in_newer_pythons\n")
