@@ -62,7 +62,9 @@ def agent_config(
     except ValueError as error:
         raise RefusalError(str(error)) from error
     return {
+        # A running agent refuses another `version`, and reads this file until the run restarts it. So `format` counts.
         "version": 1,
+        "format": 2,
         "cluster": model.get("cluster"),
         "node": node,
         "generation": next_generation(model, known),

@@ -193,7 +193,7 @@ def try_tests(tests: Mapping[str, Mapping[str, Any]]) -> Dict[str, Any]:
 def try_disks(disks: Mapping[str, Mapping[str, str]], services: Sequence[Mapping[str, Any]]) -> Dict[str, Any]:
     """Report, by service, the files and units that would mount a new disk, and the new units that would mount any."""
     agents = _content(CONFIG_FILE).get("ocf_services", {}).values()
-    # Earlier versions have stored only the name.
+    # A service whose disk is unknown counts as unchanged.
     known = {each["name"]: each.get("disk", disks.get(each["name"])) for group in agents for each in group}
     units = [each["unit"] for each in services]
     new_units = {unit + ".service" for unit in units if not os.path.exists(_DROP_IN.format(unit))}

@@ -35,7 +35,7 @@ def run(model, *configs, node="vr1"):
 
 def released(config):
     """Return the configuration as a release without generation numbers would have written it."""
-    return {key: value for key, value in config.items() if key != "generation"}
+    return {key: value for key, value in config.items() if key not in ("format", "generation")}
 
 
 FIRST = run(MODEL)

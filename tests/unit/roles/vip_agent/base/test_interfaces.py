@@ -407,7 +407,7 @@ def test_the_health_service_configures_a_new_interface_before_it_checks_the_node
     bench, kernel, monkeypatch, in_maintenance
 ):
     def step(*_):
-        if "interfaces" in bench.mover.config().file.names():
+        if bench.mover.config().file.objects("interfaces"):
             raise InterruptedError
         configure(bench, POD2)
         os.utime(bench.config_file, (1, 1))

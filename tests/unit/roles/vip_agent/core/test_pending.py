@@ -141,7 +141,7 @@ def test_a_pending_vip_in_a_claim_of_version_0_7_moves_nothing_and_is_claimed_wh
     holder.configure(TRANSIT, POD1, ADDED)
     holder.meet_a_better_peer()
     old = holder.state.read("claimed-main") | {"revision": "r3", "pending": {ADDED["address"]: "400 LimitExceeded"}}
-    del old["causes"]
+    del old["format"], old["causes"], old["gone"]
     holder.state.write("claimed-main", old)
     assert (holder.mover.monitor("main", True).outcome, holder.pending()) == (Outcome.SUCCESS, {"10.0.0.9": Cause.NEW})
 

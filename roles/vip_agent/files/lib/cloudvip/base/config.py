@@ -100,7 +100,7 @@ class Config(NamedTuple):
     vrrp: keepalived's virtual router ID of each group.
     router: whether the cloud lets this node send packets with any source address.
     nodes: maps the cloud's ID of each network interface to the name of its node.
-    cluster, node: the names in the inventory; empty if an earlier version wrote the file.
+    cluster, node: the names in the inventory; empty if unknown.
     """
 
     cloud: str

@@ -10,9 +10,9 @@ from cloudvip.base.config import Config
 class Generation(NamedTuple):
     """One version of the cluster's configuration.
 
-    number: increases with each change; 0 if the configuration is from a release without generations.
+    number: increases with each change; 0 if the configuration has none.
     digest: a hash of all settings that affect serving.
-    vips: a hash of the groups' revisions, the only thing that can be compared with a release without generations.
+    vips: a hash of the groups' revisions, which is compared instead if there is no number.
     """
 
     number: int = 0
@@ -27,18 +27,18 @@ class Generation(NamedTuple):
         """
         if self.number:
             return other.number >= self.number and other.digest != self.digest
-        # An upgrade from a release without generations assigns number 1, even if nothing has changed.
-        return other.number > 1 or (other.number == 1 and other.vips != self.vips)
+        from cloudvip.base import migrations
+
+        return migrations.has_missed(self.vips, other.number, other.vips)
 
 
 def generation_of(config: Config) -> Generation:
     """Return the generation of a node's configuration. Raises ConfigError."""
     revisions = sorted((name, group.revision) for name, group in config.groups.items())
     vips = hashlib.sha256(repr(revisions).encode("utf-8")).hexdigest()[:12]
-    if "generation" not in config.file.names():
-        return Generation(vips=vips)
     written = config.file.object("generation")
-    return Generation(written.number("number", 1, 2**53), written.text("digest", bool, "a text"), vips)
+    number = written.number("number", 0, 2**53)
+    return Generation(number, written.text("digest", bool, "a text") if number else "", vips)
 
 
 def decode_generation(data: Any) -> Generation:

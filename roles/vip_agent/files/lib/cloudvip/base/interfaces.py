@@ -54,7 +54,7 @@ class VipInterface(NamedTuple):
     copies_routes: also copy the main table's routes through this interface into `table`.
     via_main_table: the networks to which a router's VIPs reply by the main table.
     known_networks: the router's subnets and routed networks. Other clients in `via_main_table` get their replies by
-        this interface if their requests arrive on it. Empty in the configuration of an earlier version.
+        this interface if their requests arrive on it.
     """
 
     mac: str
@@ -105,8 +105,7 @@ def _read(reader: Reader, vips: Callable[[str], bool], expected: str) -> VipInte
 def vip_interfaces(top: Reader) -> Tuple[VipInterface, ...]:
     """Return the interfaces that the node's configuration lists. Raises ConfigError."""
     found = []
-    # A configuration from an earlier version may lack "interfaces", "shared_interfaces" or both.
-    for reader in top.objects("interfaces") if "interfaces" in top.names() else ():
+    for reader in top.objects("interfaces"):
         interface = _read(reader, _is_ipv4, "a list of IPv4 addresses")
         via_main_table, known = (
             reader.texts(key, _is_network, "a list of IPv4 networks") if key in reader.names() else ()
@@ -114,7 +113,7 @@ def vip_interfaces(top: Reader) -> Tuple[VipInterface, ...]:
         )
         mtu = reader.number("mtu", 1280, 65535)
         found.append(interface._replace(mtu=mtu, via_main_table=via_main_table, known_networks=known))
-    for reader in top.objects("shared_interfaces") if "shared_interfaces" in top.names() else ():
+    for reader in top.objects("shared_interfaces"):
         ipv6 = (reader.optional_text("ipv6_subnet") or "", reader.optional_text("ipv6_gateway") or "")
         copies_routes = reader.values().get("copies_routes") is True
         found.append(_read(reader, bool, "a list of addresses")._replace(ipv6=ipv6, copies_routes=copies_routes))
@@ -286,7 +285,7 @@ def plan(desired: Sequence[VipInterface], current: KernelState) -> List[str]:
     lines: List[str] = []
     routes: List[KernelRoute] = []
     rules: List[PolicyRule] = []
-    # A configuration from an earlier version omits the interfaces that other programs configure.
+    # The group is used only if the configuration also lists the interfaces that other programs configure.
     has_all = any(interface.mtu is None for interface in desired)
     known = {current.link(interface) for interface in desired if has_all}
     lines += [

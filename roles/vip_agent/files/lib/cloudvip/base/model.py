@@ -58,7 +58,7 @@ class Vip(NamedTuple):
     cloud: the cloud's IDs for the VIP, which only the cloud's driver interprets.
     by_mac: whether `mac` alone identifies the interface, as in a cloud. On an ordinary host, a VLAN shares its parent's
         MAC address, and bonds and bridges change theirs.
-    primary: on an ordinary host, the node's own address on the interface; empty in files of earlier versions.
+    primary: on an ordinary host, the node's own address on the interface; empty if unknown.
     """
 
     name: str
@@ -78,7 +78,6 @@ class Vip(NamedTuple):
         primary = data.get("primary", "")
         if tuple(map(type, (*known, primary))) != (str, str, int, str, str, str):
             raise TypeError(known)
-        # Claims of earlier versions lack `by_mac`. It defaults to true for a VIP that has cloud IDs.
         return cls(*known, MappingProxyType(cloud), bool(data.get("by_mac", cloud)), primary)
 
     def to_json(self) -> Dict[str, Any]:
@@ -102,7 +101,7 @@ class Vip(NamedTuple):
     def is_same(self, other: "Optional[Vip]") -> bool:
         """Return whether `other` has the same address, interface and cloud object, and so needs no new claim.
 
-        The name may differ. Cloud IDs that one side lacks are ignored, because earlier versions stored fewer.
+        The name may differ. A cloud ID that one side lacks is unknown, and so no difference.
         """
         return (
             other is not None

@@ -101,8 +101,8 @@ def find(interfaces: Iterable[Interface], vip: Vip) -> Optional[Interface]:
 
     A VLAN, bridge or bond shares its MAC address with the underlying device. In a cloud, they are all in one network,
     so prefer the configured name, and then an interface that is not a port. On an ordinary host, they are in different
-    networks, so the node's own address decides. Earlier versions did not store that address; for their VIPs, choose the
-    interface in the VIP's subnet, or else the one with the configured name.
+    networks, so the node's own address decides. If that address is unknown, choose the interface in the VIP's subnet,
+    or else the one with the configured name.
     """
     if vip.primary:
         return _by_own_address(interfaces, vip)

@@ -269,22 +269,21 @@ class State:
         if data is None:
             return None
         try:
-            vips = tuple(Vip.from_json(vip) for vip in data["vips"])
-            # Up to version 0.7.0, a claim has no causes, and its `vips` lack a pending VIP that is new.
-            causes = {**{vip.address: Cause.MISSING.value for vip in vips}, **data.get("causes", {})}
+            if "format" not in data:
+                from cloudvip.base import migrations
+
+                data = migrations.claim(data)
             return Claim(
                 group,
                 str(data["revision"]),
                 bool(data["complete"]),
-                vips,
+                tuple(Vip.from_json(vip) for vip in data["vips"]),
                 {
-                    address: Pending(
-                        Cause(causes.get(address, Cause.NEW)), str(reason), address in data.get("gone", ())
-                    )
+                    address: Pending(Cause(data["causes"][address]), str(reason), address in data["gone"])
                     for address, reason in data["pending"].items()
                 },
                 {str(address): float(at) for address, at in data["since"].items()},
-                {str(address): float(at) for address, at in data.get("arrived", {}).items()},
+                {str(address): float(at) for address, at in data["arrived"].items()},
             )
         except (KeyError, TypeError, ValueError, AttributeError, OverflowError):
             return None
@@ -305,6 +304,7 @@ class State:
         self.write(
             _CLAIMED + claim.group,
             {
+                "format": 2,
                 "revision": claim.revision,
                 "complete": claim.complete,
                 "vips": [vip.to_json() for vip in claim.vips],

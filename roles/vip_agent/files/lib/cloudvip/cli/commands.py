@@ -89,7 +89,7 @@ def _run_health(call: handlers.Invocation) -> int:
         compare_once(call.mover)
     elif call.options.withdraw:
         withdraw(call.mover)
-    # During an upgrade, the service of version 0.4.0 may still start `health --readiness`.
+    # `--readiness` without `--verdict` must not start a second service.
     elif not call.options.readiness:
         watch(call.mover)
     return 0

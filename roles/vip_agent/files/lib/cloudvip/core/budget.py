@@ -30,8 +30,6 @@ class VoluntaryMove(NamedTuple):
     serial: int
     node: str
     age: float = 0
-    # Version 0.4.0 rejects a health message whose moves lack this field.
-    forgiven: bool = False
 
     @property
     def key(self) -> Tuple[str, int, str]:
@@ -42,8 +40,7 @@ class VoluntaryMove(NamedTuple):
 def parse_moves(data: Any) -> Tuple[VoluntaryMove, ...]:
     """Convert decoded JSON to moves. Raises TypeError, ValueError or OverflowError."""
     return tuple(
-        VoluntaryMove(str(group), int(serial), str(node), max(0, int(age)))
-        for group, serial, node, age, _forgiven in data
+        VoluntaryMove(str(group), int(serial), str(node), max(0, int(age))) for group, serial, node, age, *_more in data
     )
 
 

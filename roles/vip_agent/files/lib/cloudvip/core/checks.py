@@ -190,7 +190,6 @@ def load(path: str) -> List[Check]:
     if not os.path.exists(path):
         return []
     top = Reader(read(path), path)
-    # The file of an earlier version has no `user` key.
     user = top.optional_text("user") or _ROOT
     return [parse(reader, user) for reader in top.objects("checks")]
 
@@ -286,13 +285,14 @@ def _run_checks_in_program(checks: Sequence[Check], seconds: float, user: str) -
     except OSError as error:
         why = f"{PROGRAM} cannot be run: {_why(error)}"
     else:
-        if b"unrecognized arguments" in errors:
-            # The first release of cloudvip has no options for testing checks, so run the checks in this process.
-            return run_checks(checks, seconds)
         try:
             reasons: Dict[str, str] = json.loads(output.decode("utf-8"))["failing"]
             return reasons
         except ValueError:
+            from cloudvip.base import migrations
+
+            if migrations.lacks_check_options(errors):
+                return run_checks(checks, seconds)
             last_line = errors.decode("utf-8", "replace").strip().rpartition("\n")[2]
             why = f"{PROGRAM}: {last_line or f'status {program.returncode}'}"
     return {check.name: f"{LOCKED_OUT} for the user {user}: {why}" for check in checks}

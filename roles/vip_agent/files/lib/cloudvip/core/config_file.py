@@ -38,6 +38,10 @@ def _vip(reader: Reader, by_mac: bool) -> Vip:
 def parse(data: Any, where: str) -> Config:
     """Turn decoded JSON into a Config. `where` names the file in messages. Raises ConfigError."""
     top = Reader(data, where)
+    if "format" not in data:
+        from cloudvip.base import migrations
+
+        top = Reader(migrations.config(data), where)
     top.number("version", _VERSION, _VERSION)
     cloud = top.text("cloud", lambda value: value in CLOUDS, "one of: " + ", ".join(CLOUDS))
     groups = top.object("groups")
@@ -48,12 +52,9 @@ def parse(data: Any, where: str) -> Config:
         group = groups.object(name)
         revision = group.text("revision", bool, "a text")
         parsed[name] = Group(name, revision, tuple(_vip(vip, CLOUDS[cloud].by_mac) for vip in group.objects("vips")))
-    # The configuration of an earlier version has no `vrrp` key.
-    routers = top.object("vrrp") if "vrrp" in top.names() else Reader({}, where)
+    routers, owners = top.object("vrrp"), top.object("nodes")
     vrrp = {name: routers.number(name, 1, 255) for name in routers.names()}
-    # The configuration of an earlier version has no `router` key, and counts as a router's.
-    router = data.get("router") is not False
-    owners = top.object("nodes") if "nodes" in top.names() else Reader({}, where)
+    router = top.values().get("router") is not False
     nodes = {owner: owners.text(owner, bool, "the name of a node") for owner in owners.names()}
     cluster, node = (top.optional_text(key) or "" for key in ("cluster", "node"))
     return Config(cloud, CLOUDS[cloud].exclusive, top, parsed, vrrp, router, nodes, cluster, node)

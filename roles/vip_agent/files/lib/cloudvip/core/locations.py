@@ -59,7 +59,7 @@ class ClaimLocations(NamedTuple):
         """Return whether the VIP at this location may be held by another node of the cluster."""
         if place.presence is not Presence.ELSEWHERE or place.free or self.config is None:
             return False
-        # The configuration of an earlier version does not list the nodes.
+        # If the nodes are unknown, any owner may be a peer.
         return not self.exclusive or not self.config.nodes or place.owner in self.config.nodes
 
     def foreign(self) -> Set[str]:

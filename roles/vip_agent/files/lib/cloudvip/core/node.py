@@ -2,7 +2,7 @@
 """This node as the operations on its VIP groups see it: its configuration, state, interfaces, cloud and log."""
 
 import contextlib
-from typing import TYPE_CHECKING, Any, Callable, Dict, List, Optional, Sequence, Set
+from typing import TYPE_CHECKING, Any, Callable, Dict, List, Optional, Sequence, Set, Tuple
 
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import CHECKS_FILE, CONFIG_FILE, Config, ConfigError, read
@@ -50,7 +50,7 @@ class LocalNode:
         self.maintenance = Maintenance(self.state, self.durable)
         self.withheld = Withheld(self.state, self.clock)
         self._connect = connect
-        self._config: Optional[Config] = None
+        self._config: Optional[Tuple[Any, Config]] = None
         # Seconds for which this node may freeze before an operation stops sending requests: see StallGuard.
         self.stall_limit = 1.0
         # The reason that the history records for claims and releases, if the caller knows one.
@@ -66,9 +66,9 @@ class LocalNode:
         from cloudvip.core.config_file import parse
 
         data, known = read(self.config_file), self._config
-        if known is None or known.file.values() != data:
-            known = self._config = parse(data, self.config_file)
-        return known
+        if known is None or known[0] != data:
+            known = self._config = data, parse(data, self.config_file)
+        return known[1]
 
     def group(self, name: str) -> Optional[Group]:
         """Return the configured group; None if it does not exist or the configuration cannot be read."""

@@ -15,6 +15,8 @@ NEVER = -1e9
 # How many of the first fields of a GroupRecord survive a reboot.
 _DURABLE_FIELDS = 7
 _MAX_TEXT = 600
+# The prefixes of the files that releases up to 0.8.0 have written instead of the record.
+_FORMAT_1 = ("tried-claim-", "delivered-", "unserved-", "failures-", "trouble-", "released-", "yielded-")
 
 
 class GroupRecord(NamedTuple):
@@ -95,17 +97,12 @@ class RecordFile:
         )
 
     def _of_separate_files(self) -> Dict[str, Any]:
-        """Read the files of release 0.8.0 and earlier ones."""
-        claim, delivery, failed, failures, trouble, released, yielded = (
-            self._state.read(prefix + self._group) or self._durable.read(prefix + self._group) or {}
-            for prefix in ("tried-claim-", "delivered-", "unserved-", "failures-", "trouble-", "released-", "yielded-")
-        )
-        booted = self._clock.now() - self._clock.monotonic()
-        fields = {**claim, **delivery, **trouble, **yielded, "failed": failed, "failures": failures}
-        fields.update(tried_at=claim.get("at"), trouble=trouble.get("reason"))
-        fields.update(delivered_at=delivery.get("at"), delivered=delivery.get("addresses"))
-        dates = {"released_at": released.get("at"), "yielded_at": yielded.get("at")}
-        return {**fields, **{name: at - booted for name, at in dates.items() if isinstance(at, float)}}
+        files = [self._state.read(p + self._group) or self._durable.read(p + self._group) or {} for p in _FORMAT_1]
+        if not any(files):
+            return {}
+        from cloudvip.base import migrations
+
+        return migrations.record(files, self._clock.now() - self._clock.monotonic())
 
     def change(self, **fields: Any) -> None:
         """Change these fields. The first call also creates the file."""

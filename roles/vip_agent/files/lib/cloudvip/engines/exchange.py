@@ -18,8 +18,9 @@ from cloudvip.core.budget import VoluntaryMove, parse_moves
 from cloudvip.core.mover import Mover
 from cloudvip.core.pins import Pin, parse_pins
 
-# Earlier versions reject a message without these fields, and could then not detect that they are out of date.
-_REQUIRED_BY_OLDER = {"unserved": {}, "why": "", "connections": "", "ineligible": ()}
+# A node that returns with an older release must read the message, to detect that it is out of date. It may need these
+# fields, a fifth field in each move (0.4.0), and exactly four in each fitness (0.8.0), so the others are in `more`.
+_CONSTANT_FIELDS = {"format": 2, "unserved": {}, "why": "", "connections": "", "ineligible": ()}
 _NOT_REPORTED = Fitness((UNCERTAIN,), "it runs another version, or lacks the group (run site.yml)", temporary=False)
 _ADDRESSES = ("unserved", "failed", "without_link")
 _TO = ".."
@@ -27,7 +28,7 @@ _NO_GROUPS: Mapping[str, Group] = MappingProxyType({})
 
 
 class HealthMessage(NamedTuple):
-    """One node's health message to its peers. Earlier versions send only some of the fields.
+    """One node's health message to its peers.
 
     revision: a fingerprint that is equal on nodes with the same VIPs, routing and program version. fitness: by group.
     answered: the tokens of the latest requests for which the node has run doctor; None if it receives no requests.
@@ -67,45 +68,47 @@ class HealthMessage(NamedTuple):
         shared: Dict[Fitness, List[str]] = {}
         for name, fitness in self.fitness.items():
             shared.setdefault(_with_addresses(fitness, _ranges, groups.get(name)), []).append(name)
-        # Release 0.8.0 rejects a fitness with more than four fields.
-        fitness_fields = {"fitness": [(f[:4], names) for f, names in shared.items()], "more": [f[4:] for f in shared]}
-        fields = dict(self._asdict(), generation=self.generation._asdict(), **fitness_fields)
-        return json.dumps({**fields, **_REQUIRED_BY_OLDER}, sort_keys=True, separators=(",", ":")).encode("ascii")
+        fields = dict(self._asdict(), generation=self.generation._asdict(), **_CONSTANT_FIELDS)
+        fields.update(fitness=[(f[:4], names) for f, names in shared.items()], more=[f[4:] for f in shared])
+        fields.update(moves=[(*move, False) for move in self.moves])
+        return json.dumps(fields, sort_keys=True, separators=(",", ":")).encode("ascii")
 
 
 def decode(message: bytes, groups: Mapping[str, Group] = _NO_GROUPS) -> Optional[HealthMessage]:
     """Parse a peer's health message, as written by HealthMessage.encode(); None if it is malformed."""
     try:
         fields = json.loads(message.decode("ascii"))
-        # Earlier versions send no generation. Their `revision` is the fingerprint of their groups, so use that.
-        generation = fields.get("generation") or Generation(vips=fields["revision"])._asdict()
+        if "format" not in fields:
+            from cloudvip.base import migrations
+
+            fields = migrations.health(fields)
         return HealthMessage(
             str(fields["revision"]),
             {
                 str(group): _with_addresses(_fitness(*first, *more), _expanded, groups.get(group))
-                for (first, names), more in zip(fields.get("fitness", ()), fields.get("more", itertools.repeat(())))
+                for (first, names), more in zip(fields["fitness"], fields["more"])
                 for group in names
             },
-            answered=None if fields.get("answered") is None else _texts(fields["answered"]),
-            generation=decode_generation(generation),
-            groups=None if fields.get("groups") is None else _by_group(fields["groups"]),
-            routers=dict(fields.get("routers", {})),
-            held=_texts(fields.get("held", ())),
-            holders={group: str(address) for group, address in fields.get("holders", {}).items()},
-            in_run=bool(fields.get("in_run")),
-            moves=parse_moves(fields.get("moves", ())),
-            pins=parse_pins(fields.get("pins", {})),
-            failing_back=_texts(fields.get("failing_back", ())),
-            starting=_texts(fields.get("starting", ())),
-            delivered_at={group: float(at) for group, at in fields.get("delivered_at", {}).items()},
-            supersedes={group: tuple(map(float, each)) for group, each in fields.get("supersedes", {}).items()},
+            answered=None if fields["answered"] is None else _texts(fields["answered"]),
+            generation=decode_generation(fields["generation"]),
+            groups=None if fields["groups"] is None else _by_group(fields["groups"]),
+            routers=dict(fields["routers"]),
+            held=_texts(fields["held"]),
+            holders={group: str(address) for group, address in fields["holders"].items()},
+            in_run=bool(fields["in_run"]),
+            moves=parse_moves(fields["moves"]),
+            pins=parse_pins(fields["pins"]),
+            failing_back=_texts(fields["failing_back"]),
+            starting=_texts(fields["starting"]),
+            delivered_at={group: float(at) for group, at in fields["delivered_at"].items()},
+            supersedes={group: tuple(map(float, each)) for group, each in fields["supersedes"].items()},
         )
     except (ValueError, KeyError, TypeError, AttributeError, OverflowError, RecursionError):
         return None
 
 
 def _fitness(flaws: Any, reason: Any, unserved: Any, temporary: Any, *more: Any) -> Fitness:
-    failed, without_link, ports, last_turn = more or (unserved, unserved, (), 0)
+    failed, without_link, ports, last_turn = more
     return Fitness(
         _texts(flaws), str(reason), unserved, bool(temporary), failed, without_link, _texts(ports), int(last_turn)
     )

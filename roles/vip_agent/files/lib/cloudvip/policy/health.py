@@ -84,7 +84,7 @@ class HealthLoop:
         self._examiner, self._placement = Examiner(mover), Placement(mover, config, engine, exchange)
         exchange.renew = self._renewed
         for group in config.groups:
-            # Reading a record that has no file yet costs a search for older ones.
+            # Reading a record that has no file yet costs a search on the disk.
             mover.record(group).change()
 
     def step(self, has_changed: bool) -> None:

@@ -25,12 +25,12 @@ from cloudvip.core.config_file import load
 from cloudvip.core.mover import Mover
 from cloudvip.core.router import gate, rules
 from cloudvip.core.router.settings import routing_of
-from cloudvip.core.router.watch import PROGRAM
 from cloudvip.engines.registry import ENGINES
 from cloudvip.report.doctor.node import ExaminedNode
 from cloudvip.report.doctor.router import probe_failure
 
 _SECONDS = 60.0
+_ARCHIVE = "/usr/lib/cloudvip/cloudvip.zip"
 _PYTHON = "set vip_agent_python to a Python that all users can run, such as the distribution's"
 # The restrictions of cloudvip-vrrp.service, the strictest of the units that call the cloud.
 SANDBOX = (
@@ -46,7 +46,7 @@ def trial(directory: str) -> List[Finding]:
     mover = _staged_mover(directory)
     archive = f"{directory}/cloudvip.zip"
     # The directory has no archive if the agent is unchanged. The installed one is tested then.
-    broken = [*_modules(archive if os.path.exists(archive) else PROGRAM), *_agents(directory)]
+    broken = [*_modules(archive if os.path.exists(archive) else _ARCHIVE), *_agents(directory)]
     # A node in maintenance may be broken on purpose, and must not block a run. It is checked when it leaves
     # maintenance.
     return broken or ([] if mover.maintenance.read() else configuration(mover) or _sandboxed(mover, directory))

@@ -25,7 +25,7 @@ class VipOcids(NamedTuple):
     """The OCIDs that belong to a VIP.
 
     private_ip_id: the OCID of its private IP object, or of its `ipv6` object.
-    subnet_id: empty in a claim that an earlier version wrote.
+    subnet_id: empty if unknown.
     """
 
     vnic_id: str

@@ -5,7 +5,7 @@ from ipaddress import IPv4Network
 from typing import Dict, Iterable, Iterator, List, NamedTuple, Set
 
 from cloudvip.base.netdev import Entry, Ip, NetdevError
-from cloudvip.core.router import routes
+from cloudvip.core.router import migrations, routes
 
 MAIN = "main"
 
@@ -66,7 +66,12 @@ def _rules(rules: List[Entry]) -> Iterator[ForeignEntry]:
 def _routes(listed: List[Entry], tables: Set[str]) -> Iterator[ForeignEntry]:
     for route in listed:
         table = str(route.get("table", MAIN))
-        if route["dst"] == "default" or table not in tables or routes.is_ours(route):
+        if (
+            route["dst"] == "default"
+            or table not in tables
+            or routes.is_ours(route)
+            or migrations.is_last_resort(route)
+        ):
             continue
         via, interface = route.get("gateway", ""), route.get("dev", "")
         options = {"via": via, "dev": interface, "metric": route.get("metric"), "table": route.get("table")}

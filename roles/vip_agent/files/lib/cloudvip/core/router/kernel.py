@@ -10,7 +10,7 @@ from cloudvip.base.model import Vip
 from cloudvip.base.netdev import Interface, NetdevError, places, swap_dots_and_slashes, sysctl
 from cloudvip.base.state import BusyError
 from cloudvip.core.mover import Mover
-from cloudvip.core.router import capacity, gate, legacy, routes, rules
+from cloudvip.core.router import capacity, gate, migrations, routes, rules
 from cloudvip.core.router.settings import Routing, routing_of
 
 # State file of the loaded nftables table: the text given to nft, nft's listing afterwards (None if that failed), the
@@ -104,12 +104,6 @@ def remove(mover: Mover) -> List[str]:
         return _put_routes(mover, Routing(), []) + _put_table(mover, Routing(), [])
 
 
-def open_gate(mover: Mover) -> None:
-    """Delete the XFRM policies that block unmarked packets, but keep the table. Raises NetdevError and OSError."""
-    with _locked(mover):
-        gate.put(mover.netdev, set())
-
-
 def disable_forwarding(mover: Mover) -> List[str]:
     """Disable forwarding on the VIPs' interfaces before the table for SNAT or isolation is removed for good.
 
@@ -130,10 +124,10 @@ def _put_table(mover: Mover, routing: Routing, interfaces: Sequence[Interface]) 
     """
     ip, isolated = mover.netdev, _isolated(mover, routing, interfaces)
     is_waiting = routing.sync is not None and not is_settled(mover, claimed_name(mover, routing.sync.group))
-    # has_table() does not require the exemption, so that a table without it, as during an upgrade, moves no group.
+    # has_table() does not require the exemption, so that a table without it moves no group.
     chains = rules.exempt_ipsec(rules.chains_of(routing, interfaces, isolated, is_waiting))
     wanted: Set[gate.XfrmPolicy] = set()
-    if (isolated or routing.translated) and not legacy.is_service_running(mover.state):
+    if (isolated or routing.translated) and not migrations.is_service_running(mover.state):
         chains.update(rules.gate_chains(routing.snat_addresses))
         wanted = gate.policies(routing.snat_addresses)
     table, loaded = rules.table(chains), mover.state.read(_LOADED) or {}
@@ -144,7 +138,6 @@ def _put_table(mover: Mover, routing: Routing, interfaces: Sequence[Interface]) 
         # If nft cannot list the table, assume that a table loaded earlier is intact. Otherwise load it or fail closed.
         if loaded:
             raise
-    # The state file of an earlier version lacks keys that has_table() needs, so the table is then loaded again.
     is_in_force = bool(listed) and (common, listed) == (loaded.get("lasting"), loaded.get("listed"))
     done = []
     if (table or listed) and not (is_in_force and table == loaded.get("table")):
@@ -163,7 +156,7 @@ def _put_table(mover: Mover, routing: Routing, interfaces: Sequence[Interface]) 
             # A firewall that is being restarted may already have replaced the table with a saved one.
             loaded["listed"] = listed if rules.signature(chains) in listed else ""
         mover.state.write(_LOADED, loaded)
-    return done + gate.put(ip, wanted) + legacy.remove_rules(ip)
+    return done + gate.put(ip, wanted) + migrations.remove_rules(ip)
 
 
 def _load(table: str) -> None:
@@ -189,13 +182,9 @@ def _put_routes(mover: Mover, routing: Routing, interfaces: Sequence[Interface])
         missing, stale = missing | (wanted - present), stale | (present - wanted)
         # `replace` would overwrite a foreign route with our metric. With `append`, the foreign route keeps precedence.
         lines += routes.commands("append", wanted - present, kind) + routes.commands("delete", present - wanted, kind)
-    # Each read walks all routes, so look for those of version 0.8.0 only if their successors are missing or unwanted.
-    former = routes.read(mover.netdev, routes.FORMER_LAST_RESORT) if missing or not kinds[routes.LAST_RESORT] else set()
-    if former:
-        lines += routes.commands("delete", former, routes.FORMER_LAST_RESORT)
-        # FRR keeps one kernel route for each metric, so it has taken the deleted routes for the announced ones.
-        for verb in ("delete", "append"):
-            lines += routes.commands(verb, forwarded, routes.ANNOUNCED)
+    # Each read walks all routes, so look for replaced ones only if their successors are missing or unwanted.
+    if missing or not kinds[routes.LAST_RESORT]:
+        lines += migrations.route_removal(mover.netdev, forwarded)
     problem = mover.netdev.batch(lines) if lines else ""
     if problem:
         raise NetdevError(f"not all routes can be set; are their interfaces up?{problem[:300]}")

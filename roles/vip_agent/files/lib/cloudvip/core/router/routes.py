@@ -17,8 +17,6 @@ FORWARDING, ANNOUNCED = ("kernel", METRIC), ("static", (254 << 24) + METRIC)
 # SNAT. So each network and subnet always has an `unreachable` route too, which loses to every other. FRR selects it
 # even at the distance 255, so its metric is not the one by which a route map announces the networks.
 LAST_RESORT = ("kernel", (255 << 24) + METRIC + 1)
-# The same in version 0.8.0.
-FORMER_LAST_RESORT = ("kernel", (255 << 24) + METRIC)
 
 
 class StaticRoute(NamedTuple):
@@ -50,21 +48,21 @@ def unreachable(routing: Routing) -> Set[StaticRoute]:
     return {StaticRoute(destination, "", "") for destination in (*routing.attached, *networks)}
 
 
-def is_ours(route: Entry) -> bool:
+def is_ours(route: Entry, last_resort: Tuple[str, int] = LAST_RESORT) -> bool:
     """Return whether cloudvip has created this route from `ip -json route`, judging by its protocol and metric."""
     is_unreachable = route.get("type") == "unreachable"
-    kinds = (LAST_RESORT, FORMER_LAST_RESORT) if is_unreachable else (FORWARDING, ANNOUNCED) * ("gateway" in route)
+    kinds = (last_resort,) if is_unreachable else (FORWARDING, ANNOUNCED) * ("gateway" in route)
     return (route.get("protocol"), route.get("metric")) in kinds and "table" not in route and route["dst"] != "default"
 
 
-def read(ip: Ip, kind: Tuple[str, int] = FORWARDING) -> Set[StaticRoute]:
+def read(ip: Ip, kind: Tuple[str, int] = FORWARDING, last_resort: Tuple[str, int] = LAST_RESORT) -> Set[StaticRoute]:
     """Return cloudvip's routes of one kind that are in the kernel. Raises NetdevError."""
     return {
         StaticRoute(
             route["dst"] + ("/32" if "/" not in route["dst"] else ""), route.get("gateway", ""), route.get("dev", "")
         )
         for route in ip.routes("-4", protocol=kind[0], metric=kind[1])
-        if is_ours(route)
+        if is_ours(route, last_resort)
     }
 
 

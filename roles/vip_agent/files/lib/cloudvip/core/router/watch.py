@@ -15,7 +15,7 @@ from cloudvip.base.netdev import NetdevError, name_of, sysctl
 from cloudvip.base.netlink import WITH_POLICIES, NetlinkWatcher
 from cloudvip.core.event_filter import filter_events
 from cloudvip.core.mover import Mover
-from cloudvip.core.router import ipsec, kernel, legacy, rules
+from cloudvip.core.router import ipsec, kernel, migrations, rules
 from cloudvip.core.router.purge import purge_untranslated
 from cloudvip.core.router.settings import routing_of
 
@@ -23,7 +23,6 @@ from cloudvip.core.router.settings import routing_of
 _PAUSE = 0.5
 # Seconds between two looks at what causes no event, and between two repairs if nothing seems to have changed.
 _POLL, _SAFETY_NET = 5.0, 120.0
-PROGRAM = "/usr/lib/cloudvip/cloudvip.zip"
 _ERRORS = (ConfigError, NetdevError, process.ProcessError, OSError)
 
 
@@ -39,26 +38,11 @@ def repair(mover: Mover, only_table: bool = False) -> str:
 
 
 def watch(mover: Mover) -> NoReturn:
-    """Run the service that keeps the router's routes and nftables table in place, until SIGTERM."""
+    """Run the service that keeps the router's routes and nftables table in place, until SIGTERM.
+
+    It repairs them after each change, and every few seconds while a repair or the subscription fails.
+    """
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
-    installed = _modified_at(PROGRAM)
-    try:
-        _keep_repairing(mover)
-    finally:
-        # Open the gate if the program was replaced. The unit runs `router apply` next, and an older version would load
-        # a table that marks no packets, so the gate would block everything.
-        if _modified_at(PROGRAM) != installed:
-            kernel.open_gate(mover)
-
-
-def _modified_at(path: str) -> int:
-    with contextlib.suppress(OSError):
-        return os.stat(path).st_mtime_ns
-    return 0
-
-
-def _keep_repairing(mover: Mover) -> NoReturn:
-    """Repair the router's state after each change, and every few seconds while a repair or the subscription fails."""
     changes = NetlinkWatcher(WITH_POLICIES)
     if changes.problem:
         mover.log.warning(f"router: {changes.problem}; checking every {_POLL:g} s instead")
@@ -87,6 +71,12 @@ def _keep_repairing(mover: Mover) -> NoReturn:
             safety_net = Deadline(mover.clock, _SAFETY_NET)
 
 
+def _modified_at(path: str) -> int:
+    with contextlib.suppress(OSError):
+        return os.stat(path).st_mtime_ns
+    return 0
+
+
 def _inputs(mover: Mover) -> Tuple[object, ...]:
     """Return what a repair depends on, and what can change without a netlink event. This starts no process."""
     state = mover.state
@@ -97,7 +87,7 @@ def _inputs(mover: Mover) -> Tuple[object, ...]:
             [kernel.claimed_at(mover, group) for group in state.claimed_groups()],
             state.read(kernel.SETTLED),
             sysctl("../netfilter/nf_conntrack_max"),
-            legacy.is_service_running(state),
+            migrations.is_service_running(state),
         )
     except OSError as error:
         return (error,)

@@ -107,7 +107,7 @@ class AttributeHealthExchange(HealthExchange):
         super().publish(health, last_choice, seconds)
 
     def _has_to_expire(self, health: HealthMessage) -> bool:
-        # An earlier version knows only timestamps, and a run restarts the service.
+        # Only the same program is sure to accept a value without a timestamp, and a run restarts the service.
         is_uniform = all(peer.revision == health.revision for peer in self._received.values())
         return health.in_run or not (is_uniform and self._is_calm() and "WATCHDOG_USEC" in os.environ)
 

@@ -107,7 +107,7 @@ def _run(
 
 
 def _probed_group(state: State, resource: str) -> str:
-    """Return the group that a probe of the resource has found. An older agent stored none, but knew only our IDs."""
+    """Return the group that a probe of the resource has stored, or else the one that an ID of our own names."""
     own = resource[len(_OWN_PREFIX) :] if resource.startswith(_OWN_PREFIX) else ""
     return str((state.read(_PROBED + resource) or {}).get("group", own))
 

@@ -13,7 +13,7 @@ _EXAMINED = (
     *("vrrp", "engine_objects", "peer_traffic", "watches_health", "mtus", "foreign_engine"),
 )
 # The sections that only name or tune something.
-_DESCRIPTIVE = ("version", "cluster", "node", "nodes", "neighbours", "pace", "preferred_nodes", "site")
+_DESCRIPTIVE = ("version", "format", "cluster", "node", "nodes", "neighbours", "pace", "preferred_nodes", "site")
 
 
 def examine(node: ExaminedNode) -> Iterator[Finding]:

@@ -24,7 +24,7 @@ class UnitFile:
     def __init__(self, unit: str) -> None:
         self._shown = systemctl(["show", unit + ".service"], _SECONDS).decode("utf-8", "replace")
         self.paths = self._words("FragmentPath|DropInPaths")
-        # An ordinary stop by a playbook or an earlier version may leave the state `failed`, with this status.
+        # An ordinary stop may leave the state `failed`, with this status.
         self.was_terminated = bool(self._find("^ExecMainStatus=143$"))
         self.selinux_context = "".join(self._find("^SELinuxContext=-?(.*)"))
 
