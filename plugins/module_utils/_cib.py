@@ -12,16 +12,16 @@ import re
 import xml.etree.ElementTree as ET
 from typing import Any, Dict, Iterator, List, Mapping, NamedTuple, Optional, Set, Tuple
 
-from . import _cib_groups
+from . import _cib_groups, _migrations
 
 # The configuration of a cluster that has never run.
 EMPTY = "<cib><configuration><crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>"
 
 PROPERTIES_ID = "cib-bootstrap-options"
 DEFAULTS_ID = "rsc_defaults-options"
-# The id and the value of the property `maintenance-mode` as the role `pacemaker` sets it, and as 0.7.0 did. pcs and
-# crmsh keep the id when an operator sets the property, but not this spelling of true.
-_STOP_MODES = {("cloudvip-paused", "YES"), ("cloudvip-stopped", "true")}
+# The id and the value of the property `maintenance-mode` as the role `pacemaker` sets it. pcs and crmsh keep the id
+# when an operator sets the property, but not this spelling of true.
+_STOP_MODES = {("cloudvip-paused", "YES"), _migrations.STOP_MODE}
 
 # Attributes by which a constraint refers to a resource.
 REFERENCES = ("rsc", "with-rsc", "first", "then")

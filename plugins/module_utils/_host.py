@@ -15,7 +15,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any, Dict, FrozenSet, List, Mapping, NamedTuple, Optional, Sequence
 
-from . import _persistence
+from . import _migrations, _persistence
 from ._persistence import Persistence, Run
 from ._record.store import Record
 from ._sealed import sealed_checks, sealed_site
@@ -205,17 +205,15 @@ def read_config(path: str = CONFIG_FILE) -> ConfiguredState:
     """
     try:
         with open(path, encoding="utf-8") as file:
-            config = json.load(file)
-        # The configuration of an earlier version may have no interfaces.
+            config = _migrations.config(json.load(file))
         tables, shared = (
-            {entry["mac"]: entry["table"] for entry in config.get(kind, [])}
-            for kind in ("interfaces", "shared_interfaces")
+            {entry["mac"]: entry["table"] for entry in config[kind]} for kind in ("interfaces", "shared_interfaces")
         )
-        vips = [vip for group in config.get("groups", {}).values() for vip in group["vips"]]
+        vips = [vip for group in config["groups"].values() for vip in group["vips"]]
         served = frozenset(vip["mac"] for vip in vips)
-        by_address = {entry.get("address"): entry["table"] for entry in config.get("shared_interfaces", [])}
+        by_address = {entry.get("address"): entry["table"] for entry in config["shared_interfaces"]}
         addresses = [vip["address"] for vip in vips]
-        configured = {entry["mac"]: entry for entry in config.get("interfaces", [])}
+        configured = {entry["mac"]: entry for entry in config["interfaces"]}
         return ConfiguredState(tables, shared, served, _site(config), addresses, by_address, configured)
     except FileNotFoundError:
         return ConfiguredState({}, {}, frozenset())
@@ -231,15 +229,15 @@ def _site(config: Mapping[str, Any]) -> Dict[str, Any]:
     That state is the VIPs, their groups (including former ones that still need cleanup), the configuration's
     generations, whether the router service is installed, and the metrics files and drop-ins in the node's record.
     """
-    site = sealed_site(config.get("site", {}))
+    site = sealed_site(config["site"])
     if site:
-        groups = {name: [vip["address"] for vip in group["vips"]] for name, group in config.get("groups", {}).items()}
+        groups = {name: [vip["address"] for vip in group["vips"]] for name, group in config["groups"].items()}
         for name, left in config.get("former_groups", {}).items():
             groups.setdefault(name, []).extend(left)
         site["groups"] = groups
         site["vips"] = {
             vip["address"]: {key: vip[key] for key in ("name", "prefix") if key in vip}
-            for group in config.get("groups", {}).values()
+            for group in config["groups"].values()
             for vip in group["vips"]
         }
         site["generations"] = _generations(config)
@@ -264,7 +262,7 @@ def _generations(config: Mapping[str, Any]) -> List[Dict[str, Any]]:
     """
     return [
         {"number": each["number"], "digest": each["digest"]}
-        for each in (config.get("generation", {}), _json_object(_PEER_GENERATION_FILE))
+        for each in (config["generation"], _json_object(_PEER_GENERATION_FILE))
         if isinstance(each.get("number"), int) and each["number"] < 2**52 and isinstance(each.get("digest"), str)
     ]
 

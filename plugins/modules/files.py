@@ -78,7 +78,7 @@ options:
         required: true
   exact:
     description:
-      - Directories from which the module deletes all files except the given ones, so that nothing of an older version
+      - Directories from which the module deletes all files except the given ones, so that nothing of another version
         stays. Keeps C(__pycache__).
     type: list
     elements: path
@@ -201,7 +201,7 @@ def _diff(path: str, before: str, after: str) -> Dict[str, str]:
 def _file_diff(
     path: Path, before: Optional[File], after: Optional[File], hidden_keys: Optional[List[str]]
 ) -> Dict[str, str]:
-    # An earlier version may have left a secret in a world-readable JSON file.
+    # A JSON file that is deleted may have a secret, whatever its mode.
     is_private = hidden_keys is not None or (after is None and path.suffix == ".json")
     if not is_private and all(file.mode & stat.S_IROTH for file in (before, after) if file):
         return _diff(str(path), before.text if before else "", after.text if after else "")

@@ -508,7 +508,7 @@ class PacemakerClient:
     def difference(self, before: str, after: str) -> str:
         """Return the patch between the configurations in two files. Empty if they are equal."""
         # Omit the CIB's version from the patch: Pacemaker increments it on every status change, and rejects a patch for
-        # an older version.
+        # a CIB that has changed since.
         _rc, patch, _errors = self.run(
             "crm_diff", f"--original={before}", f"--new={after}", "--no-version", good=(0, 1)
         )

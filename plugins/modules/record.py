@@ -11,7 +11,7 @@ description:
   - This module is internal to the collection, and may change in any release.
   - Keeps a record in C(/var/lib/cloudvip-record) of the node's state before a role changed it. Only the first entry for
     an item counts. Recording is not reported as a change. M(cloudvip.ha.files) records its own files.
-  - Also records the files of earlier releases, which it recognises by their path and a characteristic text.
+  - Also records the roles' files that the record lacks, which it recognises by their path and a characteristic text.
 extends_documentation_fragment: cloudvip.ha.attributes
 options:
   role:

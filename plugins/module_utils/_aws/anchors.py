@@ -11,14 +11,14 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from ipaddress import IPv4Network
 
+from .._cloud import migrations
 from .._cloud.ownership import Mark, plan_removal
 from .addresses import KEPT_BY_AWS, assignment, removal
 from .request import AwsVip, AwsVipsRequest
 from .steps import AwsPlan
 from .vpc import Vpc, marks
 
-# Tag key prefix on an interface, followed by the VIP's address. The value is `CLUSTER/ANCHOR`. Version 0.2.0 put the
-# tag on the Elastic IP instead, with the interface ID after the prefix and the anchor address as the value.
+# Tag key prefix on an interface, followed by the VIP's address. The value is `CLUSTER/ANCHOR`.
 ANCHOR_TAG = "cloudvip-anchor:"
 # Tag on an Elastic IP that records its VIP. The value is `VPC/CLUSTER/ADDRESS`.
 VIP_TAG = "cloudvip-vip"
@@ -26,11 +26,11 @@ VIP_TAG = "cloudvip-vip"
 
 def marked(vpc: Vpc, cluster: str) -> dict[tuple[str, str], str]:
     """Return the cluster's anchor addresses as recorded in tags, by (VIP address, interface ID)."""
-    found = {}
-    for elastic_ip, interface, anchor in marks(vpc.elastic_ips, ANCHOR_TAG):
-        owner, _slash, address = vpc.tags(elastic_ip).get(VIP_TAG, "").rpartition("/")
+    found: dict[tuple[str, str], str] = {}
+    for tags in map(vpc.tags, vpc.elastic_ips):
+        owner, _slash, address = tags.get(VIP_TAG, "").rpartition("/")
         if owner == f"{vpc.id}/{cluster}":
-            found[address, interface] = anchor
+            found.update({(address, at): anchor for _key, at, anchor in migrations.aws_anchors(tags, ANCHOR_TAG)})
     for interface, address, value in marks(vpc.interfaces, ANCHOR_TAG):
         if value.startswith(f"{cluster}/"):
             found[address, interface] = value.removeprefix(f"{cluster}/")
@@ -79,7 +79,7 @@ def remove(plan: AwsPlan, request: AwsVipsRequest, vpc: Vpc, wanted: Mapping[str
         if interface in wanted.get(address, ()):
             continue
         if interface in vpc.interfaces:
-            # Copy the record to the interface: version 0.2.0 kept it on the Elastic IP, which may pass to another VIP.
+            # The record has to be on the interface, because the Elastic IP may pass to another VIP.
             plan.tag(interface, vpc.tags(interface), {ANCHOR_TAG + address: f"{request.cluster}/{anchor}"})
         if not request.may_remove(address):
             continue
@@ -90,5 +90,5 @@ def remove(plan: AwsPlan, request: AwsVipsRequest, vpc: Vpc, wanted: Mapping[str
             )
         plan.leftovers += plan.untag_steps(interface, vpc.tags(interface), [ANCHOR_TAG + address])
         for key in vpc.elastic_ips:
-            if vpc.tags(key).get(ANCHOR_TAG + interface) == anchor:
-                plan.leftovers += plan.untag_steps(key, vpc.tags(key), [ANCHOR_TAG + interface])
+            stale = [tag for tag, *of in migrations.aws_anchors(vpc.tags(key), ANCHOR_TAG) if of == [interface, anchor]]
+            plan.leftovers += plan.untag_steps(key, vpc.tags(key), stale)

@@ -10,7 +10,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Any, NamedTuple
 
-from .._cloud import security_group
+from .._cloud import migrations, security_group
 from .._cloud.cluster import ClusterSpec
 from .._cloud.port_groups import plan_port_groups
 from .._cloud.rule_sets import GROUP, RuleSet, security_view
@@ -83,9 +83,9 @@ class AwsProvider:
         return AwsSnapshot(found, groups, iam, named)
 
     def members(self) -> Collection[str]:
-        """Return the instances recorded as nodes. If version 0.2.0 recorded none, return the VIPs' holders."""
+        """Return the instances recorded as nodes."""
         snapshot = self._cached_snapshot = self._read()
-        return snapshot.members or set(members.holders(snapshot.vpc, self._cluster.name))
+        return migrations.aws_members(snapshot.members, members.holders(snapshot.vpc, self._cluster.name))
 
     def existing(self, instances: Collection[str]) -> Collection[str]:
         """Return the given instances that are neither terminated nor shutting down."""

@@ -12,6 +12,7 @@ from typing import Any, Protocol
 
 from .._peers import is_peer_rule
 from .._security_rules import SecurityRule, parse
+from . import migrations
 from .ownership import Mark, plan_removal
 from .steps import Plan, Step
 
@@ -24,7 +25,7 @@ _MEMBERS, PORTS = "members", "ports"
 class SecurityGroupState:
     """An existing security group. `rules` is keyed by rule ID, and `members` holds interface IDs.
 
-    :param is_marked: False if `mark` is not stored on the group, but inferred, such as from an older version's traces
+    :param is_marked: False if `mark` is not stored on the group, but inferred
     """
 
     id: str
@@ -41,13 +42,10 @@ class SecurityGroupState:
 
     @property
     def joined(self) -> list[str]:
-        """The members that the cluster added to the group.
-
-        Older versions recorded no members but evicted all others, so every member of a group that they created counts.
-        """
+        """The members that the cluster added to the group."""
         if self.mark and self.mark.details:
             return [member for member in self.members if short_id(member) in self.mark.details]
-        return list(self.members) if self.mark and self.mark.is_made else []
+        return migrations.joined(self.mark, self.members)
 
 
 class SecurityGroupApi(Protocol):

@@ -47,8 +47,7 @@ def identify(neutron: Neutron, cluster: ClusterSpec) -> tuple[ClusterSpec, list[
 def tagged_ports(cluster: ClusterSpec, ports: Iterable[NeutronPort]) -> dict[str, NeutronPort]:
     """Return the ports that the cluster has tagged as its nodes' ports, by ID.
 
-    Older versions allowed two clusters with the same name in one project. The other cluster's ports are excluded by
-    their different network or VIPs.
+    The ports of another cluster with the same name in the project are excluded by their different network or VIPs.
     """
     ports, instances = list(ports), {*cluster.former, *(node.instance_id for node in cluster.nodes), ""}
     networks = {port.network_id for port in ports if port.device_id and port.device_id in instances}

@@ -34,7 +34,7 @@ def added_pairs(port: NeutronPort, cluster: str) -> set[str]:
 class NodePlans:
     """Collects two plans for the nodes' ports: `tags`, applied first, and `pairs`, applied after the VIPs are reserved.
 
-    :param unrecorded: the addresses whose pairs an older version added without recording them in tags
+    :param unrecorded: the addresses whose pairs count as the cluster's on a port that has no tags of the cluster
     :param absent: the addresses of the VIPs that are to be removed
     """
 

@@ -20,9 +20,6 @@ from .resources import BROUGHT, Tagged
 _OURS = "cloudvip-"
 CLUSTER = f"{CLUSTER_TAG}="
 VIP = "cloudvip-vip="
-# Tag on a VIP's port or a security group. It means that tags on the nodes' ports record which address pairs or
-# memberships the cluster added. Older versions set no such tags.
-NODES_TAGGED = "cloudvip-nodes=tagged"
 # Tag prefixes for restoring an object that the user brought: _HAD records a cluster or VIP tag that the object already
 # had, and _ADDED records a tag that was added from the inventory.
 _HAD, _ADDED = "cloudvip-had=", "cloudvip-added="

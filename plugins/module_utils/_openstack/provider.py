@@ -13,6 +13,7 @@ from typing import Any
 
 from .._cloud import security_group
 from .._cloud.cluster import ClusterSpec, VipSpec
+from .._cloud.migrations import NODES_TAGGED, lacks_port_tags
 from .._cloud.names import described
 from .._cloud.port_groups import plan_port_groups
 from .._cloud.rule_sets import security_view
@@ -24,7 +25,7 @@ from .floating_ip import FloatingIps
 from .machines import identify, node_port, tagged_ports, with_history
 from .neutron import Neutron
 from .nodes import NodePlans, node_of
-from .ownership import CLUSTER, NODES_TAGGED, is_made, mark_of, marks, value
+from .ownership import CLUSTER, is_made, mark_of, marks, value
 from .port import NodePorts
 from .resources import NeutronPort, Tagged
 from .security_group import MAX_RULES, NeutronSecurityGroups, ports_description
@@ -57,12 +58,11 @@ class OpenStackProvider:
         self._groups += [group for group in for_ports if group not in self._groups]
 
     def members(self) -> Collection[str]:
-        """Return the instances whose ports are tagged as the cluster's nodes.
-
-        Older versions tagged no ports, so their nodes are recognised by address pairs and security group membership.
-        """
-        groups = {group.id for group in self._groups if self._is_old(group)}
-        locations = {(port.network_id, a) for port in self._ports if self._is_old(port, True) for a in port.addresses}
+        """Return the instances whose ports are tagged as the cluster's nodes, or use its untracked objects."""
+        groups = {group.id for group in self._groups if self._is_untracked(group)}
+        locations = {
+            (port.network_id, a) for port in self._ports if self._is_untracked(port, True) for a in port.addresses
+        }
         return {
             port.device_id
             for port in self._ports
@@ -71,9 +71,9 @@ class OpenStackProvider:
             or locations.intersection((port.network_id, address) for address in allowed(port))
         } - {""}
 
-    def _is_old(self, found: Tagged, or_brought: bool = False) -> bool:
-        """Return whether an object is from an older version, which did not record its changes in port tags."""
-        return value(found, CLUSTER) == self._name and (or_brought or is_made(found)) and NODES_TAGGED not in found.tags
+    def _is_untracked(self, found: Tagged, or_brought: bool = False) -> bool:
+        """Return whether an object is the cluster's, and no tags record which ports use it."""
+        return value(found, CLUSTER) == self._name and (or_brought or is_made(found)) and lacks_port_tags(found.tags)
 
     def existing(self, instances: Collection[str]) -> Collection[str]:
         """Return the given instances that still have a port, which shows that they exist."""
@@ -180,7 +180,7 @@ class OpenStackProvider:
         )
 
     def _plan_nodes(self, reserved: Reservations, ours: Collection[NeutronPort]) -> NodePlans:
-        unrecorded = [address for port in reserved.own if self._is_old(port) for address in port.addresses]
+        unrecorded = [address for port in reserved.own if self._is_untracked(port) for address in port.addresses]
         absent = [each.address for each in self.cluster.vips if not each.is_wanted]
         plans, carried = NodePlans(self._neutron, self._name, unrecorded, absent), self._addresses_by_port(reserved)
         names = {node.instance_id: node.name for node in self.cluster.nodes}

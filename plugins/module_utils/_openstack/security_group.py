@@ -15,6 +15,7 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Any
 
+from .._cloud.migrations import NODES_TAGGED
 from .._cloud.ownership import Mark
 from .._cloud.port_groups import PortGroups
 from .._cloud.rule_sets import GROUP, Rule, RuleSet, for_clients, read_set
@@ -24,7 +25,7 @@ from .._cloud_errors import ApiError, ModuleError
 from .._peers import SELF
 from .._security_rules import SecurityRule
 from .neutron import Neutron
-from .ownership import CLUSTER, NODES_TAGGED, is_made, marks, tag_steps, value
+from .ownership import CLUSTER, is_made, marks, tag_steps, value
 from .resources import NeutronPort, SecurityGroup
 
 # Neutron's default quota of security group rules, which all groups of a project share.

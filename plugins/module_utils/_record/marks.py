@@ -13,6 +13,7 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any, Dict, Iterator, Optional, Tuple
 
+from .._migrations import COROSYNC_MARK
 from .disk import content, local
 
 # An entry of the record, as (kind, name, values).
@@ -74,7 +75,7 @@ MARKS = {
         f"{_UNITS}/keepalived.service.d/cloudvip.conf": "Wants=cloudvip-vrrp.service",
     },
     "pacemaker": {
-        CONFIGURATIONS["pacemaker"]: "A node that dies silently is given up after token + consensus",
+        CONFIGURATIONS["pacemaker"]: COROSYNC_MARK,
         f"{_UNITS}/corosync.service.d/cloudvip.conf": "When systemd starts corosync after a failure",
     },
     "oci_cli": {

@@ -122,7 +122,7 @@ def site_changes(model: Model, nodes: Mapping[str, Mapping[str, Any]]) -> list[s
     for name in model["nodes"]:
         known = nodes[name].get("site") or {}
         if not known:
-            changes.append(f"{name} is new, or an earlier version of the playbook has configured it")
+            changes.append(f"{name} is new, or has not stored its settings")
             continue
         changes += _changed_settings(model, known, name)
         if known["addresses"] != model["addresses"]:

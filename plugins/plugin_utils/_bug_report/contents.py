@@ -21,8 +21,7 @@ from .._reports.statuses import ClusterStatuses
 from .document import Section
 from .sources import AGENT_VERSION, CALLS, CONFIG, DOCTOR, HISTORY, SOURCES, VERDICT, Source
 
-# Matches failed API calls that have no request ID: calls without a response, and older agents' calls outside of Oracle
-# Cloud.
+# Matches failed API calls that have no request ID, such as calls without a response.
 _FAILED_CALL = re.compile(r": [45]\d\d\b|no answer|timed out|\[Errno (10[1-9]|11[0-3])\]|CERTIFICATE_VERIFY")
 # Excludes hooks, health checks and electors, whose errors look the same but are not cloud API calls.
 _OTHER_CALL = re.compile(r"\b(notify|hook|check|elector)\b")

@@ -104,7 +104,7 @@ def stored_facts(
                 VARIABLE,
                 node,
                 f"a node that {' or '.join(present)} remembers from an earlier run. If {node} is new, take it out of "
-                "hosts.yml until it is up; if an older version of the playbook has set the cluster up, bring it back",
+                "hosts.yml until it is up; if it belongs to the cluster already, bring it back",
             )
             continue
         kept = peer_fact["site"]["members"][node]

@@ -9,6 +9,7 @@ from collections.abc import Mapping, Sequence
 from ipaddress import ip_network
 from itertools import pairwise
 
+from ...module_utils import _migrations
 from .._base.problems import Problems
 from .._base.settings import Settings
 from .._base.types import Model, ModelRouting, ModelSubnet
@@ -66,11 +67,7 @@ def forwarding_of(settings: Settings) -> str:
     if settings.forwarding != "auto":
         return settings.forwarding
     sites = [fact.get("site") or {} for fact in (settings.facts or {}).values() if fact and fact.get("vips")]
-    # The first version did not store `router` in `site`, so assume that such nodes forward everything.
-    forwards_everything = any(
-        site.get("forwarding", "all" if site.get("router", True) else "routed") in ("all", "kept") for site in sites
-    )
-    return "all" if forwards_everything else "routed"
+    return "all" if "all" in map(_migrations.forwarding, sites) else "routed"
 
 
 def loose_interfaces_of(model: Model, settings: Settings) -> Model:

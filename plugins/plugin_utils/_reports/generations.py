@@ -12,6 +12,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from ...module_utils import _migrations
+
 Status = Mapping[str, Any]
 
 
@@ -28,14 +30,9 @@ def _missed_changes(own: Status, other: Status) -> bool:
     (number, digest), (other_number, other_digest) = _generation(own), _generation(other)
     if number:
         return other_number >= number and other_digest != digest
-    # Upgrading an unchanged cluster gives it generation 1. If nodes without a generation differ, either may be newer.
-    return other_number > 1 or _revisions(own) != _revisions(other)
+    return _migrations.has_missed(own, other)
 
 
 def _generation(status: Status) -> tuple[int, str]:
     generation = status.get("generation", {})
     return generation.get("number", 0), generation.get("digest", "")
-
-
-def _revisions(status: Status) -> dict[str, str]:
-    return {name: group["revision"] for name, group in status["groups"].items() if group.get("revision")}

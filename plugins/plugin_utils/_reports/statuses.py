@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The output of ``cloudvip status --json`` on all nodes of a cluster. Older versions omit some of its keys."""
+"""The output of ``cloudvip status --json`` on all nodes of a cluster. A missing key means unknown."""
 
 from __future__ import annotations
 
@@ -10,6 +10,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
+from ...module_utils import _migrations
 from .._inventory.clusters import failure_reason
 from .._security.links import SecurityView
 
@@ -70,7 +71,7 @@ class ClusterStatuses:
                 self.broken.add(node)
         else:
             try:
-                self.statuses[node] = json.loads(answer["stdout"])
+                self.statuses[node] = _migrations.status(json.loads(answer["stdout"]))
             except ValueError:
                 self.errors[node] = f"cloudvip status has printed no JSON: {answer['stdout'][:200]}"
 

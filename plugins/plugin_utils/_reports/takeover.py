@@ -74,7 +74,7 @@ def objections(
     if holders_without_heartbeat := [holder for holder in holders if holder in peers_without_heartbeat(cluster, node)]:
         text = f"it does not hear {' and '.join(holders_without_heartbeat)}"
         found.append(Objection(NO_HEARTBEAT, text, status.get("hearing_remedy", ""), True))
-    # A node cannot detect a missed change itself while its engine is stopped, or if its agent is an older version.
+    # A node may not detect a missed change itself, as while its engine is stopped.
     if not _reports(status, OUT_OF_DATE) and (missed := _missed_change(cluster, node)):
         found.append(Objection(OUT_OF_DATE, missed, _SITE))
     found += [Objection(PORT, p.text, p.remedy) for p in port_problems(cluster, status, group) if p.is_essential]
@@ -140,9 +140,8 @@ def failed_starts(cluster: ClusterStatuses, nodes: Iterable[str], group: str = "
 
 
 def _failed_services(status: Status, group: str) -> Iterable[str]:
-    # An older agent lists the failed services only for the whole node.
-    of_group = status.get("groups", {}).get(group, {})
-    return list(of_group.get("failed_services", status.get("failed_services", ())))
+    """Return the failed services of a group, or of the whole node if it has no such group."""
+    return list(status.get("groups", {}).get(group, status).get("failed_services", ()))
 
 
 def objection_kinds(cluster: ClusterStatuses, node: str) -> set[str]:

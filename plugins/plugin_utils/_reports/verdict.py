@@ -442,8 +442,7 @@ def _versions(clusters: Sequence[ClusterStatuses]) -> list[str]:
     """Return lines with the agent's version, and with the names of the nodes if their versions differ."""
     nodes: dict[str, list[str]] = {}
     for node, status in (each for cluster in clusters for each in cluster.statuses.items()):
-        # Version 0.1.0 does not report `program_version`.
-        nodes.setdefault(status.get("program_version", "0.1.0"), []).append(node)
+        nodes.setdefault(status["program_version"], []).append(node)
     if len(nodes) == 1:
         return [f"The nodes run cloudvip {next(iter(nodes))}."]
     return [f"cloudvip {version} runs on {', '.join(names)}." for version, names in sorted(nodes.items())]

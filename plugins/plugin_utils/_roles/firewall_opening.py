@@ -74,7 +74,6 @@ def plan(model: Model, node: str, states: Mapping[str, str], pcs: bool, kept: Op
     opening = wanted.union(kept or wanted)
     return {
         **opening._asdict(),
-        # Older versions cannot read a stored opening with the key `ports`.
         "opening": {key: value for key, value in opening._asdict().items() if value or key != "ports"},
         "needed": _needed(model, opening),
         "has_previous_engine": len(engines) > 1,
@@ -94,7 +93,7 @@ def former_interfaces(active: Opening, routed: Sequence[str], fact: Mapping[str,
 def active_opening(stored: str, fact: Mapping[str, Any], node: str) -> Opening:
     """Return the `Opening` that a node's firewall has now.
 
-    :param stored: the JSON of the node's `Opening`. Older versions stored none, so it is then derived from `fact`
+    :param stored: the JSON of the node's `Opening`. Without one, it is derived from `fact`
     :param fact: the node's `cloudvip_vnic`, which includes its applied settings
     """
     with suppress(ValueError, TypeError):

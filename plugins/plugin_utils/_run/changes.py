@@ -60,7 +60,7 @@ def changes(model: Model, nodes: Mapping[str, Data], program: str, drift: Collec
         for facts in built.values():
             site = facts.get("site") or {}
             lines += [f"node {name} removed" for name in site.get("addresses", ()) if name not in staying]
-            # The oldest releases stored only the VIPs on a node, and no settings to compare.
+            # If the node's settings are unknown, only its VIPs can be compared.
             lines += _settings(model, facts) if site else _vips(model, facts)
             if site.get("program") != program:
                 lines.append("cloudvip updated")

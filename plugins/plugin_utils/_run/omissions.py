@@ -119,7 +119,7 @@ def _settings(model: Model, site: Data, is_written: IsWritten) -> Iterator[str]:
 
 
 def _guarded(values: Data, node: str) -> dict[str, str]:
-    """Return the settings of a model or a `site` that decide who serves. Earlier releases have stored only some."""
+    """Return the settings of a model or a `site` that decide who serves. Unknown ones are left out."""
     found = {name: values.get(name) for name in ("cloud", "engine", "fencing")}
     found["elector"] = values.get("electors", {}).get(node, values.get("elector"))
     return {name: value for name, value in found.items() if value is not None}

@@ -66,8 +66,8 @@ def read_node_status(
 
     if not ask:
         return result
-    # `cloudvip status` caches the responses of the cloud and of fence devices for minutes. In every version of the
-    # agent, `cloudvip doctor` clears that cache if it finds a failure.
+    # `cloudvip status` caches the responses of the cloud and of fence devices for minutes. `cloudvip doctor` clears
+    # that cache if it finds a failure.
     if fresh and (examined := task.try_command(DOCTOR)).get("unreachable"):
         return {**result, "answer": examined}
     if wait:

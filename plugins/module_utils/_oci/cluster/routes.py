@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from functools import partial
 
+from ..._cloud import migrations
 from ..._cloud.cluster import VipSpec
 from ..._cloud.names import described
 from ..._cloud.ownership import CLUSTER_TAG, Mark, plan_removal
@@ -79,8 +80,7 @@ def _keep(
     todo: Plan, snapshot: TenancySnapshot, vip: VipSpec, table: str, destination: str, rule: ListedRouteRule | None
 ) -> None:
     private, mark = snapshot.private_ips.get(snapshot.locate(vip)), _mark(snapshot)
-    # A rule whose description is a VIP's display name is ours: users hand a rule over that way, and version 0.2.0
-    # marked its own rules that way.
+    # A rule whose description is a VIP's display name is ours: users hand a rule over that way.
     is_handed_over = rule is not None and rule.description in {each.display_name for each in snapshot.cluster.vips}
     if rule and not is_handed_over and _foreign_target(snapshot, rule):
         todo.problems.append(
@@ -118,17 +118,14 @@ def _plan_removal(todo: Plan, snapshot: TenancySnapshot, rule: ListedRouteRule) 
         (vip for vip in snapshot.cluster.vips if snapshot.locate(vip) == (private.subnet_id, private.address)), None
     )
     is_listed = vip is not None and (table, destination) in vip.routes
-    is_old = rule.description == private.display_name
+    may_be_ours = migrations.is_oci_route(rule.description, private.display_name)
     # Delete the rule together with its next hop, because it would then only drop packets.
-    if (hop in snapshot.deleted and (is_listed or is_old)) or (is_listed and is_old):
+    if (hop in snapshot.deleted and (is_listed or may_be_ours)) or (is_listed and may_be_ours):
         todo.leftovers.append(delete)
     elif hop in snapshot.deleted:
         todo.problems.append(
             f"{f'{vip.label}.address' if vip else 'The VIP'} = {private.address!r}: expected nothing else to refer to "
             f"it; it is used by {rule}. Remove that first"
         )
-    elif is_old:
-        todo.notes.append(
-            f"The inventory lacks {rule}, which leads to VIP {private.address} and may be from an older version. If "
-            "nobody needs it, delete it. Otherwise add it to the VIP's routes, or give it another description."
-        )
+    elif may_be_ours:
+        todo.notes.append(migrations.oci_route_note(str(rule), private.address))

@@ -10,9 +10,9 @@ from dataclasses import replace
 from functools import cache, cached_property, partial
 from ipaddress import ip_address, ip_network
 
+from ..._cloud import migrations
 from ..._cloud.cluster import ClusterSpec, VipSpec
 from ..._cloud.ownership import Mark
-from ..._peers import is_peer_rule
 from ..caller import none_if_not_found
 from ..dynamic_group import DynamicGroup, instances_of
 from ..errors import PlanError
@@ -25,7 +25,6 @@ from ..private_ip import PrivateIpRequest, is_deleted, is_used_by_others, unlist
 from ..records import ListedRouteRule, OciSubnet, PrivateIpRecord, Vnic, family
 from ..security import VcnGroup
 from ..session import OciSession
-from ..vnic_attachment import pod_vnic_name
 
 # A VIP's location: (subnet OCID, address).
 SubnetAddress = tuple[str, str]
@@ -243,7 +242,7 @@ class TenancySnapshot:
         where = self.settings["compartment_id"], self.vcn_id, self.settings["network_security_group"], cluster
         read = partial(self.cloud.security.groups, *where, joined=self._joined(self.vcn_id))
         found = read() if self.settings["security"] else none_if_not_found(read) or []
-        return [replace(g, mark=Mark(cluster, True), is_marked=False) if self._is_old(g) else g for g in found]
+        return [group if group.mark else self._migrated(group) for group in found]
 
     @cached_property
     def port_groups(self) -> list[VcnGroup]:
@@ -263,16 +262,10 @@ class TenancySnapshot:
     def pod_mark(self, vnic: Vnic) -> Mark | None:
         """Return the mark of a VNIC that the cluster has attached for a POD; None for any other VNIC."""
         mark = mark_of(vnic.tags)
-        # Versions up to 0.2.0 set no tag. Their VNICs are recognised by a name that ends like the subnet's OCID.
-        if (
-            mark is None
-            and vnic.display_name == pod_vnic_name(self.cluster.name, vnic.subnet_id)
-            and not vnic.is_primary
-        ):
-            return Mark(self.cluster.name, is_made=True)
+        if mark is None:
+            return migrations.oci_vnic_mark(self.cluster.name, vnic.display_name, vnic.subnet_id, vnic.is_primary)
         return mark if self.has_mark(mark) else None
 
-    def _is_old(self, group: VcnGroup) -> bool:
-        """Return whether a version up to 0.2.0 created the group: untagged, with the default name and our rules."""
-        has_rules = any(is_peer_rule(rule.shown()) for rule in group.rules.values())
-        return group.mark is None and has_rules and group.name == f"cloudvip-{self.cluster.name}"
+    def _migrated(self, group: VcnGroup) -> VcnGroup:
+        mark = migrations.oci_group_mark(self.cluster.name, group.name, (r.shown() for r in group.rules.values()))
+        return replace(group, mark=mark, is_marked=False) if mark else group

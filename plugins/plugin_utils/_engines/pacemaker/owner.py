@@ -9,12 +9,11 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ....module_utils._migrations import COROSYNC_MARK
 from . import corosync
 
 NodeState = Mapping[str, Any]
 
-# Identifies a corosync.conf from older versions of the role, which wrote this comment and no marker.
-_FORMER_MARK = "A node that dies silently is given up after token + consensus"
 _DAEMONS = ("corosync", "pacemaker")
 _ADDRESS = re.compile(r"^[^#\n]*\b(?:ring\d_addr|bindnetaddr|memberaddr|mcastaddr)\b[^:=\n]*[:=]\s*(\S+)", re.MULTILINE)
 _LOOPBACK = re.compile(r"127\.[\d.]+|::1|localhost")
@@ -22,7 +21,7 @@ _LOOPBACK = re.compile(r"127\.[\d.]+|::1|localhost")
 
 def is_marked(state: NodeState, mark: str) -> bool:
     """Return whether the node's ``corosync.conf`` has the marker that shows that the role has written it."""
-    return mark in state["conf"] or _FORMER_MARK in state["conf"]
+    return mark in state["conf"] or COROSYNC_MARK in state["conf"]
 
 
 def is_own(state: NodeState, mark: str, cluster: str) -> bool:

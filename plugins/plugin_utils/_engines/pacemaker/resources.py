@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from ....module_utils import _migrations
 from ..._base.problems import RefusalError
 from ..._base.types import Model
 from .. import systemd
@@ -64,12 +65,14 @@ def pacemaker_resources(
         {"id": _resource_id(name), **_present(name, revisions[name], expiry | fencing.meta(model, index), claim, local)}
         for index, name in enumerate(groups)
     ]
+    with_services = dict.fromkeys(service["group"] for service in model.get("services", ()))
+    removals = _migrations.ban_removals(with_services, model.get("nodes", []))
     return {
         **following,
         "properties": fencing.properties(model) | (_UNTHROTTLED if wanted or fencing.is_on(model) else {}),
         "resources": [*fences, *vips, *following["resources"]],
         "alerts": _alerts(model),
-        "locations": [_location(name, groups[name]["preferred_node"]) for name in groups] + _obsolete_bans(model),
+        "locations": [_location(name, groups[name]["preferred_node"]) for name in groups] + removals,
         "last_choices": [_last_choice(name) for name in groups],
         # Delete the resources of removed groups. The nodes have no configuration for them, so they would fail for ever,
         # or keep addresses that now belong to another group.
@@ -147,13 +150,6 @@ def _location(group: str, node: str | None) -> dict[str, Any]:
     if node is None:
         return location
     return {**location, "state": "present", "resource": _resource_id(group), "node": node, "score": PREFERENCE}
-
-
-def _obsolete_bans(model: Model) -> list[dict[str, Any]]:
-    """Return the removal of the bans that the agent of version 0.4.0 creates, which would block a failover."""
-    groups = dict.fromkeys(service["group"] for service in model.get("services", ()))
-    nodes = model.get("nodes", ())
-    return [{"id": f"cloudvip-damping.{group}.{node}", "state": "absent"} for group in groups for node in nodes]
 
 
 def _last_choice(group: str) -> dict[str, str]:

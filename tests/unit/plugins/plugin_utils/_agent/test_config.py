@@ -360,7 +360,7 @@ def test_a_node_with_another_version_of_the_cloudvip_agent_needs_a_run_of_site_y
 def test_a_new_node_needs_the_site_playbook() -> None:
     nodes = {**configured(CLUSTER), "vr2": {"site": {}}}
 
-    assert site_changes(CLUSTER, nodes) == ["vr2 is new, or an earlier version of the playbook has configured it"]
+    assert site_changes(CLUSTER, nodes) == ["vr2 is new, or has not stored its settings"]
 
 
 def test_an_openstack_node_gets_the_server_ids_that_it_needs_for_fencing() -> None:

@@ -8,6 +8,7 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
+from ansible_collections.cloudvip.ha.plugins.module_utils import _migrations
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.verdict import (
     ALL_IS_WELL,
     ClusterStatuses,
@@ -41,7 +42,11 @@ def cluster(*statuses: dict[str, Any] | None, absent: tuple[str, ...] = (), name
     named = {f"n{number}": status for number, status in enumerate(statuses, 1)}
     silent = {host: "No route to host" for host, status in named.items() if not status and host not in absent}
     return ClusterStatuses(
-        name, list(named), absent, {host: status for host, status in named.items() if status}, silent
+        name,
+        list(named),
+        absent,
+        {host: _migrations.status(status) for host, status in named.items() if status},
+        silent,
     )
 
 
