@@ -26,6 +26,7 @@ build_ignore:
   - "*.tfstate*"
   - "*.tfvars"
   - Makefile
+  - agent/ruff.toml
   - ansible.cfg
   - bench
   - campaign-*
@@ -38,7 +39,6 @@ build_ignore:
   - lab
   - molecule
   - pyproject.toml
-  - roles/*/files/ruff.toml
   - site.yml
   - tests
   - tools

@@ -1,1 +1,1 @@
-../../roles/vip_agent/files/lib/cloudvip/clouds/l2/neighbours.py
+../../agent/cloudvip/clouds/l2/neighbours.py

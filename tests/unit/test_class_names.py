@@ -13,7 +13,7 @@ INTERFACES = {"ActionModule", "FilterModule", "ModuleDocFragment"}
 def test_no_two_classes_share_a_name():
     files = defaultdict(list)
     # A symbolic link lets a module and the agent share one file.
-    for file in {path.resolve() for tree in ("plugins", "roles") for path in (ROOT / tree).rglob("*.py")}:
+    for file in {path.resolve() for tree in ("agent", "plugins") for path in (ROOT / tree).rglob("*.py")}:
         for node in ast.walk(ast.parse(file.read_text())):
             if isinstance(node, ast.ClassDef) and node.name not in INTERFACES:
                 files[node.name].append(str(file.relative_to(ROOT)))

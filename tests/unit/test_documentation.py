@@ -231,7 +231,7 @@ def test_the_changelog_lists_no_internal_plugin():
     assert "(internal" not in (ROOT / "CHANGELOG.md").read_text()
 
 
-@pytest.mark.parametrize("file", ["pyproject.toml", "README.md", "roles/vip_agent/files/lib/cloudvip/__init__.py"])
+@pytest.mark.parametrize("file", ["pyproject.toml", "README.md", "agent/cloudvip/__init__.py"])
 def test_version_numbers_in_other_files_match_galaxy_yml(file):
     named = re.findall(r'(?im)(?:^version = "|describe version )(\d+\.\d+\.\d+)', (ROOT / file).read_text())
 

@@ -17,8 +17,8 @@ from cloudvip.core.router.settings import routing_of
 from cloudvip.engines.exchange import HealthMessage, decode
 
 from tests.formats import stored
+from tests.unit.agent.fresh_process import run_alone
 from tests.unit.interpreter import ROOT
-from tests.unit.roles.vip_agent.fresh_process import run_alone
 
 CONFIGS = {
     f"{name}-{kind}": files["/etc/cloudvip/config.json"]
@@ -117,7 +117,7 @@ def test_the_agent_imports_its_migrations_only_for_old_data(tmp_path):
     assert run_alone(_READ_ALL, *arguments) == "False\n"
 
 
-_AGENT = "roles/vip_agent/files/lib/cloudvip/"
+_AGENT = "agent/cloudvip/"
 # Besides the migrations, only what cannot be converted as it is read may know of an earlier release.
 KNOW_OF_RELEASES = {
     _AGENT + "base/migrations.py",
@@ -144,7 +144,7 @@ _EARLIER_RELEASE = re.compile(
 def test_at_most_twelve_files_of_the_product_know_of_an_earlier_release():
     found = {
         str(path.relative_to(ROOT))
-        for folder in ("plugins", "roles", "playbooks", "templates")
+        for folder in ("agent", "plugins", "roles", "playbooks", "templates")
         for path in (ROOT / folder).rglob("*")
         if path.suffix in (".py", ".yml", ".j2") and _EARLIER_RELEASE.search(re.sub(r"\n[\s#]*", " ", path.read_text()))
     }

@@ -21,7 +21,7 @@ from cloudvip.report import history
 from lab.cloud.testing import running
 from lab.topology import Topology
 from tests.json_keys import paths
-from tests.unit.roles.vip_agent.emulated import Node, allow, reserve
+from tests.unit.agent.emulated import Node, allow, reserve
 from tests.unit.sources import parse_yaml
 
 ROOT = Path(__file__).parents[2]
@@ -70,7 +70,7 @@ def test_the_config_and_state_files_of_a_released_node_can_be_read(tmp_path: Pat
 
 def test_the_released_metrics_still_exist_and_are_documented():
     documented = (ROOT / "docs/notifications.md").read_text(encoding="utf-8")
-    source = (ROOT / "roles/vip_agent/files/lib/cloudvip/report/metrics.py").read_text(encoding="utf-8")
+    source = (ROOT / "agent/cloudvip/report/metrics.py").read_text(encoding="utf-8")
 
     assert [name for name in RELEASED["metrics"] if f'"{name}"' not in source or name not in documented] == []
 

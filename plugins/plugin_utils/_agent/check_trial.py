@@ -17,7 +17,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ...module_utils._sealed import sealed_checks
-from .._base.paths import ROLES
+from .._base.paths import AGENT
 from .._base.types import Model
 from .._engines import engine_of
 from .._model.checks import as_service_check
@@ -25,7 +25,6 @@ from .._model.services import disk_of
 
 Reports = Mapping[str, Mapping[str, Any]]
 
-_LIBRARY = ROLES / "vip_agent" / "files" / "lib"
 _MODULES = (
     *(f"cloudvip/base/{name}" for name in ("__init__", "arguments", "clock", "config", "crash", "model")),
     *(f"cloudvip/base/{name}" for name in ("fapolicyd", "process", "state", "systemd")),
@@ -62,7 +61,7 @@ def archive() -> bytes:
     packed = io.BytesIO()
     with zipfile.ZipFile(packed, "w") as target:
         for name in _MODULES:
-            target.writestr(f"{name}.py", (_LIBRARY / f"{name}.py").read_bytes())
+            target.writestr(f"{name}.py", (AGENT / f"{name}.py").read_bytes())
     return packed.getvalue()
 
 

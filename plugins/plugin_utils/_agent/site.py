@@ -13,7 +13,7 @@ from typing import Any
 
 from ...module_utils._sealed import sealed_checks
 from ...module_utils._secrets import masked
-from .._base.paths import ROLES
+from .._base.paths import AGENT, ROLES
 from .._base.settings import TABLE
 from .._base.types import Model, PortAtVip
 from .bindings import vip_interfaces
@@ -38,12 +38,9 @@ _STORED = ("cluster", *_GUARDED, "node_ids", "packages", "cloud_settings", "elec
 @functools.cache
 def agent_fingerprint() -> str:
     """Return a fingerprint of the agent's sources and templates, which identifies the agent's version."""
-    role = ROLES / "vip_agent"
     digest = hashlib.sha256()
-    for part in ("files/lib", "templates"):
-        for path in sorted((role / part).rglob("*")):
-            if path.is_file() and "__pycache__" not in path.parts:
-                digest.update(path.read_bytes())
+    for path in (*sorted(AGENT.rglob("*.py")), *sorted((ROLES / "vip_agent/templates").glob("*.j2"))):
+        digest.update(path.read_bytes())
     return digest.hexdigest()[:16]
 
 

@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The path of the collection's directory `roles`."""
+"""The paths of the collection's directories."""
 
 from pathlib import Path
 
-ROLES = Path(__file__).resolve().parents[3] / "roles"
+COLLECTION = Path(__file__).resolve().parents[3]
+AGENT, ROLES = COLLECTION / "agent", COLLECTION / "roles"

@@ -5,14 +5,16 @@
 
 from __future__ import annotations
 
-from pathlib import Path
-
+from .._base.paths import COLLECTION
 from .._base.problems import RefusalError
 
 
 def sources(package: str) -> dict[str, str]:
-    """Return the source of each file in a Python package, by its path within the zip archive that nodes run."""
-    root = Path(package)
+    """Return the source of each file in a Python package, by its path within the zip archive that nodes run.
+
+    :param package: its directory, relative to the top of the collection
+    """
+    root = COLLECTION / package
     if not root.is_dir():
         raise RefusalError(f"{package}: expected a directory")
     return {

@@ -4,7 +4,7 @@
 
 # The agent is one archive with its sources and bytecode. It is replaced atomically, so no process runs a mixture of two versions.
 __vip_agent_program:
-  sources: "{{ role_path }}/files/lib/cloudvip"
+  sources: agent/cloudvip
   path: /usr/lib/cloudvip/cloudvip.zip
   python: "{{ vip_agent_python }}"
 

@@ -14,7 +14,7 @@ from tests.integration.collection import package
 LITTER = (
     ".cache/bench/results.json", ".env", ".mypy_cache/3.11/cache.json", ".venv/bin/python", "campaign-7/report.json",
     "cloudvip-ha-0.0.1.tar.gz", "cloudvip_lab.egg-info/PKG-INFO", "docs/.operations.md.swp", "inventory/mine/hosts.yml",
-    "plugins/modules/__pycache__/files.cpython-311.pyc", "roles/vip_agent/files/lib/cloudvip/__pycache__/a.pyc",
+    "plugins/modules/__pycache__/files.cpython-311.pyc", "agent/cloudvip/__pycache__/a.pyc",
 )  # fmt: skip
 
 

@@ -14,12 +14,12 @@ from tests.integration.collection.conftest import Package
 pytestmark = [pytest.mark.slow, pytest.mark.ansible]
 
 EXAMPLES = {("inventory", name) for name in ("prod", "prod-aws", "prod-hetzner", "prod-openstack")}
-WHOLE = {"terraform", "changelogs", "docs", "meta", "playbooks", "plugins", "roles", "templates"}
+WHOLE = {"agent", "terraform", "changelogs", "docs", "meta", "playbooks", "plugins", "roles", "templates"}
 PAGES = {"CHANGELOG.md", "CONTRIBUTING.md", "LICENSE", "README.md"}
 NEEDS = {"bindep.txt", "requirements.txt", "requirements.yml"}
 OF_GALAXY = {"FILES.json", "MANIFEST.json"}
 # Files that only developers need.
-LEFT_OUT = {Path("roles/vip_agent/files/ruff.toml")}
+LEFT_OUT = {Path("agent/ruff.toml")}
 LINK = re.compile(r"]\((?!https?://|#)([^)#]+)")
 
 

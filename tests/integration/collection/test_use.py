@@ -56,7 +56,7 @@ def test_the_installed_modules_for_nodes_run_with_the_nodes_python_version(insta
     # tox.ini sets this variable. Ansible needs the real path, and not that of a shim.
     where = [os.environ.get("NODE_PYTHON", sys.executable), "-c", "import sys; print(sys.executable)"]
     python = subprocess.check_output(where, text=True).strip()
-    lib = installed.root / "roles" / "vip_agent" / "files" / "lib" / "cloudvip"
+    lib = installed.root / "agent" / "cloudvip"
     sources = {str(file.relative_to(lib.parent)): file.read_text() for file in lib.rglob("*.py")}
     (tmp_path / "sources.json").write_text(json.dumps(sources))
     # Ansible does not evaluate the result of a lookup, so braces in the sources do no harm.

@@ -19,7 +19,7 @@ ROOT = Path(__file__).parents[3]
 DASHBOARD: dict[str, Any] = json.loads((ROOT / "docs/monitoring/dashboard.json").read_text())
 PANELS: list[dict[str, Any]] = DASHBOARD["panels"]
 QUERIES = [target["expr"] for panel in PANELS for target in panel["targets"]]
-PROGRAM = (ROOT / "roles/vip_agent/files/lib/cloudvip/report/metrics.py").read_text()
+PROGRAM = (ROOT / "agent/cloudvip/report/metrics.py").read_text()
 
 
 def exported() -> set[str]:

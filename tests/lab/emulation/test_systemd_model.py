@@ -9,10 +9,10 @@ import time
 from cloudvip.base.systemd import Unit
 
 from tests.lab.support.recipe import Recipe, on_bare
-from tests.unit.roles.vip_agent.supervision.cases import BLOCKS, EXITS, HANGS, draw
-from tests.unit.roles.vip_agent.supervision.properties import alone
-from tests.unit.roles.vip_agent.supervision.simulation import Simulation
-from tests.unit.roles.vip_agent.supervision.systemd import Systemd
+from tests.unit.agent.supervision.cases import BLOCKS, EXITS, HANGS, draw
+from tests.unit.agent.supervision.properties import alone
+from tests.unit.agent.supervision.simulation import Simulation
+from tests.unit.agent.supervision.systemd import Systemd
 
 CASES = 20
 # Seconds: how long the units run, and how long a state has to last for the polling to see it twice.

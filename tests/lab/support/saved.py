@@ -21,6 +21,7 @@ from tests.lab.support.cluster import Cluster
 from tests.lab.support.lab import ROOT
 
 _PRODUCT = (
+    "agent",
     "ansible.cfg",
     "galaxy.yml",
     "inventory",

@@ -33,7 +33,7 @@ def replace(path, old, new):
 def add_toy_cloud(root):
     for entry in ("main", "permissions", "examine", "references", "absent", "remove"):
         write(root / f"roles/toy/tasks/{entry}.yml", json.dumps([{"debug": {"msg": f"toy {entry}"}}]))
-    records, drivers = root / "plugins/plugin_utils/_clouds", root / "roles/vip_agent/files/lib/cloudvip/clouds"
+    records, drivers = root / "plugins/plugin_utils/_clouds", root / "agent/cloudvip/clouds"
     write(records / "toy/__init__.py", RECORD)
     replace(records / "__init__.py", "from . import ", "from . import toy, ")
     replace(records / "__init__.py", '    "oci":', '    "toy": toy.CLOUD,\n    "oci":')

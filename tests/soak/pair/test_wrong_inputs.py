@@ -45,7 +45,7 @@ def test_a_run_with_unusual_but_harmless_variables_succeeds_and_keeps_failover_w
 @on(PACEMAKER)
 def test_an_agent_with_an_import_error_is_not_installed(cluster, traffic, tmp_path):
     cluster.checkout = copy_of_checkout(tmp_path)
-    with (cluster.checkout / "roles/vip_agent/files/lib/cloudvip/base/netdev.py").open("a") as source:
+    with (cluster.checkout / "agent/cloudvip/base/netdev.py").open("a") as source:
         source.write("import only_in_newer_pythons\n")
 
     play = cluster.play("site.yml")

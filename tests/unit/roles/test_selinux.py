@@ -7,7 +7,7 @@ from pathlib import Path
 from tests.unit.layers import ImportGraph
 
 ROOT = Path(__file__).parents[3]
-LIB = ROOT / "roles/vip_agent/files/lib"
+LIB = ROOT / "agent"
 
 
 def test_conntrackd_starts_through_env_because_its_selinux_domain_may_not_use_our_ports():

@@ -8,7 +8,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-from tests.integration.roles.vip_agent.network import network
+from tests.integration.agent.network import network
 
 ROOT = Path(__file__).parents[4]
 MODULE = """

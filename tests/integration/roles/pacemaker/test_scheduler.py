@@ -13,7 +13,7 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.res
     pacemaker_resources,
 )
 
-from tests.integration.roles.vip_agent.engines.simulated_pacemaker import IS_AVAILABLE, run_tool
+from tests.integration.agent.engines.simulated_pacemaker import IS_AVAILABLE, run_tool
 
 pytestmark = pytest.mark.skipif(not IS_AVAILABLE, reason="needs crm_simulate, which make test-tools unpacks")
 NODES, VIPS, DATA = ("n1", "n2", "n3"), "cloudvip-main", "cloudvip.service.data"

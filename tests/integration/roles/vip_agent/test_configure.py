@@ -11,7 +11,7 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.sealing import s
 from cloudvip.core.checks import load
 
 from tests.integration.roles.fake_nodes import Nodes
-from tests.unit.roles.vip_agent.health_checks import process, script, tcp
+from tests.unit.agent.health_checks import process, script, tcp
 
 pytestmark = [pytest.mark.root, pytest.mark.ansible]
 MODEL = {"nodes": ["vr1"], "groups": [], "router": False, "engine": "pacemaker"}

@@ -16,10 +16,10 @@ from cloudvip import VERSION
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 
 from bench.measures import INSTALLED_KB
-from tests.unit.roles.vip_agent.fakes import until
+from tests.unit.agent.fakes import until
 
 ROOT = Path(__file__).parents[4]
-LIBRARY = ROOT / "roles/vip_agent/files/lib/cloudvip"
+LIBRARY = ROOT / "agent/cloudvip"
 TEMPLATES = ROOT / "templates" / "vip_agent"
 NETWORK = {"unmanaged": ["02:00:17:00:00:07", "02:00:17:00:00:08"], "unmanaged_names": ["ens8"]}
 ARCHIVE = "/usr/lib/cloudvip/cloudvip.zip"

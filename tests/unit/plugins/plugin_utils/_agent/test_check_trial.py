@@ -22,7 +22,7 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.check_trial imp
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import Problems
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.services import parse_services
 
-from tests.unit.roles.vip_agent.health_checks import http, script
+from tests.unit.agent.health_checks import http, script
 
 PAGE = http("page", "http://127.0.0.1/health")
 WEB = {"name": "web", "unit": "nginx", "group": "main"}

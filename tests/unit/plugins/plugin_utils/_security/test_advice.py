@@ -17,6 +17,7 @@ import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._cloud.rule_sets import GROUP, Rule, RuleSet
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.verdict import judge
 
+from tests.unit.agent.supervision.examples import drawn
 from tests.unit.plugins.plugin_utils._security.cloud import (
     ALL_OUT,
     CUSTOMER,
@@ -32,7 +33,6 @@ from tests.unit.plugins.plugin_utils._security.cloud import (
     listener,
     stateless,
 )
-from tests.unit.roles.vip_agent.supervision.examples import drawn
 
 # Hosts by the number of the interface on whose side they are. The first is in the group `sg-clients`.
 HOSTS = {"172.20.0.5": 0, "10.9.0.5": 0, "198.51.100.7": 0, "172.16.1.5": 1}

@@ -1,0 +1,48 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The fixtures that these tests share with the unit tests."""
+
+from tests.unit.agent.conftest import (
+    after_fencing,
+    bench,
+    boot_order,
+    clock,
+    cloud,
+    durable_directory,
+    engine,
+    holder,
+    keys_of_tokens,
+    lab,
+    needs_tls,
+    no_pings,
+    no_secrets,
+    node,
+    reachable,
+    root,
+    served,
+    start_cluster,
+    state,
+    working_directory,
+)
+
+__all__ = [
+    "after_fencing",
+    "bench",
+    "boot_order",
+    "clock",
+    "cloud",
+    "durable_directory",
+    "engine",
+    "holder",
+    "keys_of_tokens",
+    "lab",
+    "needs_tls",
+    "no_pings",
+    "no_secrets",
+    "node",
+    "reachable",
+    "root",
+    "served",
+    "start_cluster",
+    "state",
+    "working_directory",
+]

@@ -1,0 +1,51 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The trial of health checks on a node, before they take effect."""
+
+from __future__ import annotations
+
+import os
+import socket
+from collections.abc import Sequence
+from pathlib import Path
+
+import pytest
+from cloudvip.base.config import Reader
+from cloudvip.base.state import State
+from cloudvip.core.checks import parse
+from cloudvip_check_trial import dependencies
+from cloudvip_check_trial.trial import CheckTrial
+
+from tests.unit.agent.health_checks import exists, http, script, tcp
+
+
+@pytest.mark.parametrize("bound", ["127.0.0.1", "127.0.0.2"])
+def test_a_tcp_or_http_check_is_mapped_to_the_systemd_unit_that_listens_on_its_port(
+    monkeypatch: pytest.MonkeyPatch, bound: str
+) -> None:
+    monkeypatch.setattr(
+        "cloudvip_check_trial.dependencies.unit_of_process", lambda pid: "web" if int(pid) == os.getpid() else ""
+    )
+    with socket.create_server((bound, 0)) as listener:
+        port = listener.getsockname()[1]
+        for check in (tcp("line", port), http("page", f"http://localhost:{port}/")):
+            assert dependencies.units(parse(Reader(check, "check"))) == ["web"] * (bound == "127.0.0.1")
+
+
+@pytest.mark.parametrize("needs_service", [True, False])
+def test_a_standby_stops_a_newly_managed_service_to_find_health_checks_that_depend_on_it(
+    tmp_path: Path, *, needs_service: bool
+) -> None:
+    running = tmp_path / "running"
+    running.touch()
+
+    def systemctl(arguments: Sequence[str], _seconds: float) -> bytes:
+        if arguments[0] == "stop":
+            running.unlink()
+        return b"active"
+
+    checks = [exists("ready", running if needs_service else tmp_path), script("sick", "/bin/false")]
+    trial = CheckTrial("root", checks, [{"unit": "web", "group": "main"}], State(str(tmp_path)), systemctl)
+
+    report = trial.without_services()
+
+    assert (report["stopped"], list(report["broken"])) == (["web"], ["ready"] * needs_service)

@@ -1,0 +1,217 @@
+"""A simulated cluster, on which the agent's real code runs: the mover, the engine's part and the health service."""
+
+import contextlib
+import json
+import random
+from functools import partial
+from types import SimpleNamespace
+
+from cloudvip.core.config_file import parse
+from cloudvip.core.mover import Mover
+from cloudvip.core.record import RECORD, RecordFile
+from cloudvip.engines.exchange import decode
+from cloudvip.engines.registry import ENGINES
+from cloudvip.policy import examiner, health
+from cloudvip.report import doctor
+
+from tests.unit.agent.faults.cases import CHECK, DEAD, SPLIT
+from tests.unit.agent.faults.disk import os_module
+from tests.unit.agent.faults.machinery import HEALTH, Machinery
+from tests.unit.agent.faults.network import Cloud, PlainNetwork
+from tests.unit.agent.faults.node import Node, netlink_module
+from tests.unit.agent.supervision.simulation import Condition, Simulation
+
+_CHECK = {"name": "check", "type": "tcp", "host": "127.0.0.1", "port": 80, "timeout": 1, "fall": 2}
+_BOOT_SECONDS = 5
+
+
+class Cluster:
+    """The nodes of a case. faults: the faults and defects that last now.
+
+    answers: for each VIP, (time, whether its clients are served) for each change of that.
+    turns: for each group, (time, node) whenever another node than the last one has begun a claim.
+    """
+
+    def __init__(self, case, engine, monkeypatch, directory):
+        self.case, self.simulation, self._monkeypatch, self.faults = case, Simulation(), monkeypatch, []
+        self.answers = {vip: [(0, False)] for vip in case.vips}
+        self.turns, self._claimed = {group: [] for group in case.groups}, set()
+        self.problems = []
+        self.nodes = [Node(self, name, directory) for name in case.nodes]
+        self._by_name = {node.name: node for node in self.nodes}
+        self.commands = {"ip": lambda *arguments: self.current().ip(*arguments), "systemctl": self._systemctl}
+        self.commands["systemd-run"] = self._examine
+        self._file = directory / "checks.json"
+        self._file.write_text(json.dumps({"checks": [_CHECK]}))
+        self.machinery = Machinery(self)
+        self._replace_system()
+        self.network = Cloud(self) if case.cloud == "oci" else PlainNetwork(self)
+        self.engine = engine(self)
+        for fault in case.faults + case.defects:
+            self.simulation.after(fault.since, lambda fault=fault: self._change(fault, self.faults.append))
+            self.simulation.after(fault.until, lambda fault=fault: self._change(fault, self.faults.remove))
+        for node in self.nodes:
+            self._boot(node)
+
+    def patch(self, name, fake):
+        self._monkeypatch.setattr(f"cloudvip.{name}", fake, raising=not name.endswith(("open", "detach")))
+
+    def current(self):
+        """Return the node of the calling process."""
+        return self._by_name[self.simulation.node]
+
+    def mover(self):
+        node, file = self.current(), str(self._file)
+        return Mover(file, node.state, log=node, connect=self.network.driver, checks_file=file)
+
+    def _replace_system(self):
+        simulation, current = self.simulation, self.current
+        configs = {node: parse(node.config(), "config.json") for node in self.nodes}
+        threading, jitter = SimpleNamespace(Condition=lambda: Condition(simulation)), random.Random(0)
+        serving = doctor.links.examine, self.machinery.examine
+        steps = *serving, vars(doctor)["_checks"], vars(doctor)["_cloud"], doctor.claims.examine
+        decoded, read = {}, RecordFile.read
+
+        def read_once(file):
+            name, state = RECORD + vars(file)["_group"], vars(file)["_state"]
+            return state.cached(name, read, file) if state.read(name) else read(file)
+
+        def decode_once(message, groups):
+            # Most messages repeat the previous one.
+            return decoded.get(message) or decoded.setdefault(message, decode(message, groups))
+
+        for name, fake in {
+            "base.clock.Clock.uniform": lambda _, low, high: jitter.uniform(low, high),
+            "base.clock.StallGuard.__enter__": lambda guard: guard,
+            "base.clock.StallGuard.stalled": lambda _: "",
+            "base.crash.report": _raise,
+            "base.crash.start_thread": self._start_thread,
+            "base.netlink.select": SimpleNamespace(select=lambda *arguments: current().select(*arguments)),
+            "base.netlink.socket": netlink_module(current),
+            "base.process.detach": lambda work: current().spawn(work),
+            "base.process.run": self.machinery.run,
+            "base.state.os": os_module(current),
+            "base.systemd.time": simulation,
+            "base.systemd.notify": lambda _: None,
+            "base.systemd.Unit.forbid": lambda *_: None,
+            "base.systemd.Unit.permit": lambda *_: None,
+            "base.systemd.unit_of_process": lambda _: "engine",
+            "base.netdev.without_uplink": lambda *_: (),
+            "clouds.l2.driver.detach": lambda work: current().spawn(work),
+            "clouds.l2.driver.L2Driver.examine": lambda *_: iter(()),
+            "core.checks.run_checks": self._run_checks,
+            "core.checks.run_checks_as_user": self._run_checks,
+            "core.linger.would_answer_arp": lambda *_: False,
+            "core.node.LocalNode.config": lambda _: configs[current()],
+            "core.node.State": lambda *_, **__: current().durable,
+            "engines.services.threading": threading,
+            "engines.worker.threading": threading,
+            "core.record.RecordFile.read": read_once,
+            "engines.keepalived.exchange.decode": decode_once,
+            "engines.pacemaker.exchange.decode": decode_once,
+            "policy.health.Upkeep": lambda *_: SimpleNamespace(step=lambda *_: None),
+            "policy.fitness.SERVING": serving,
+            "policy.health.active_engine": lambda _: ENGINES[self.engine.name],
+            "policy.health.is_playbook_running": lambda _: False,
+            "report.doctor._STEPS": steps,
+            "report.doctor.links.sysctl": lambda _: "",
+            "report.status.service_states": lambda *_: {},
+            "report.status.quorum": lambda _: SimpleNamespace(text="", remedy="", survives_loss=None),
+        }.items():
+            self.patch(name, fake)
+
+    def _start_thread(self, work, on_crash=None):
+        is_vital = on_crash and self.simulation.process.unit
+        return self.current().spawn(partial(self.machinery.supervise, work) if is_vital else work, is_thread=True)
+
+    def _run_checks(self, checks, _seconds=None):
+        return {check.name: "connection refused" for check in checks if self.current().has(CHECK)}
+
+    def _systemctl(self, argv, _data):
+        node, arguments = self.current(), [each for each in argv[1:] if each != "--"]
+        if arguments[-1] == "keepalived.service":
+            return self.commands["keepalived"](node) or b""
+        if arguments[0] == "start":
+            # A program that binds its VIPs would exit. An interface may just have gone, which the next monitor mends.
+            vips = self.case.groups[arguments[-1].removesuffix(".service")]
+            is_quiet = all(not 0 <= self.simulation.now - at < 15 for at in self.case.changes)
+            if is_quiet and node.state.has_claim(vips[0].group) and not all(node.has_address(v.address) for v in vips):
+                self.problems.append((self.simulation.now, f"a service cannot bind its VIPs on {node.name}"))
+        return node.systemd(arguments, 10)
+
+    def _examine(self, argv, _data):
+        def run():
+            self.simulation.sleep(1)
+            with contextlib.suppress(OSError):
+                examiner.write_verdict(self.mover(), argv[argv.index("--verdict") + 1], "--readiness" in argv)
+
+        self.current().spawn(run)
+
+    def _boot(self, node):
+        node.is_on = True
+        self.machinery.start(node, HEALTH, lambda: health.watch(self.mover()))
+        self.engine.boot(node)
+
+    def begin(self, fault):
+        self._change(fault, self.faults.append)
+
+    def end(self, fault):
+        self._change(fault, self.faults.remove)
+
+    def _change(self, fault, update):
+        update(fault)
+        self.simulation.log("", f"{'BEGINS' if fault in self.faults else 'ENDS'}: {fault}")
+        for node in (self._by_name[name] for name in fault.nodes):
+            node.fault_changed(fault)
+            self.machinery.changed(node, fault)
+            if node.has(DEAD):
+                node.power_off()
+            elif fault.kind == DEAD:
+                self.simulation.after(_BOOT_SECONDS, lambda node=node: self._power_on(node))
+        self.engine.faults_changed()
+        self.observe()
+
+    def _power_on(self, node):
+        if not (node.is_on or node.has(DEAD)):
+            self._boot(node)
+
+    def has_had(self, node, since, kinds, subject=None):
+        """Return whether a node has had a fault or defect of one of these kinds at any time since then."""
+        return any(
+            each.kind in kinds and subject in (None, each.subject) and node.name in each.nodes
+            for each in self.case.faults + self.case.defects
+            if each.since <= self.simulation.now and since <= each.until
+        )
+
+    def side(self, node):
+        """Return a value that is equal for the nodes on one side of all splits."""
+        return [node.name in fault.nodes for fault in self.faults if fault.kind == SPLIT]
+
+    def holders(self, group):
+        return [node for node in self.nodes if node.is_on and node.state.has_claim(group)]
+
+    def answerer(self, vip):
+        """Return the node whose kernel answers for a VIP, or None."""
+        node = self.network.receiver(vip)
+        return node if node and node.has_link(vip.interface) and node.has_address(vip.address) else None
+
+    def server(self, vip):
+        """Return the node that serves the clients of a VIP, or None."""
+        node = self.answerer(vip)
+        return node if node and (vip.group not in self.case.served or node.systemd.services[vip.group].serves) else None
+
+    def observe(self):
+        now = self.simulation.now
+        for vip, changes in self.answers.items():
+            if bool(self.server(vip)) != changes[-1][1]:
+                changes.append((now, not changes[-1][1]))
+                self.simulation.log("", f"{vip.address} is {'up' if changes[-1][1] else 'down'}")
+        claimed = {(group, node.name) for group in self.turns for node in self.holders(group)}
+        for group, name in claimed - self._claimed:
+            if name not in (last for _at, last in self.turns[group][-1:]):
+                self.turns[group].append((now, name))
+        self._claimed = claimed
+
+
+def _raise(error):
+    raise error
