@@ -1,5 +1,4 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Create and delete the objects of a cluster in AWS.
 
 The step `create` makes the secondary addresses and Elastic IPs of the VIPs, the policy that lets the nodes move them,

@@ -1,5 +1,4 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Action check_trial (internal): do a trial run of health checks on a node. The module documents the options."""
 
 from __future__ import annotations

@@ -1,5 +1,4 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Check the inventory, and build the model of a cluster.
 
 The model is the checked description of a cluster, which every role reads. The inputs are the variables of the role

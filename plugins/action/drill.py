@@ -1,5 +1,4 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Plan and evaluate a failover drill. The tasks of drill.yml cause the fault and measure the outage."""
 
 from __future__ import annotations

@@ -1,5 +1,4 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Compare a node's keepalived.conf and running VRRP instances with the wanted ones.
 
 The inputs are the variables of the role `keepalived`. Nothing is changed: the role's other tasks write the file and

@@ -1,5 +1,4 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Create and delete the objects of a cluster in Oracle Cloud.
 
 The step `create` reserves a private IP for each VIP. It makes the dynamic group of the nodes, the policy that lets

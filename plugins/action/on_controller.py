@@ -1,5 +1,4 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The action for the cloud modules that roles run directly on the controller. meta/runtime.yml lists them."""
 
 from __future__ import annotations

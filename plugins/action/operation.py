@@ -1,5 +1,4 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Plan a move, maintenance, an update, the removal of a node or a teardown, and refuse an unsafe one.
 
 Nothing is changed: the playbook's next tasks carry the plan out.

@@ -1,5 +1,4 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Check a Pacemaker cluster, and register the VIP groups and services as its resources.
 
 Beside the model, the steps read the inputs of the role `pacemaker`, such as `pacemaker_properties`. Only the step

@@ -1,5 +1,4 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Plan a role for a node, and find the node's drift from it. Nothing is changed.
 
 The plan has the values that the role's tasks and templates read as `__ROLE_plan`. It follows from the model, the role's

@@ -1,5 +1,4 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Let only one run at a time change a cluster.
 
 Run it as root, in a loop that delegates it to each node of the cluster in the order of their names. A background

@@ -1,5 +1,4 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Have a node undo a temporary change if the run does not finish.
 
 A transient systemd unit on the node runs a script once no playbook holds the cluster's lock. A run that finishes stops

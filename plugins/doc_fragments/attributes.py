@@ -1,5 +1,4 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The documentation of check mode and diff mode that modules share, and the options of the `*_cluster` modules."""
 
 from __future__ import annotations

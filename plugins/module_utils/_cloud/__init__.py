@@ -1,4 +1,3 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
 """Controller code shared by all clouds: applying a plan, the ownership rule, and planning security groups."""

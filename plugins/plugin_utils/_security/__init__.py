@@ -1,4 +1,3 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
 """Judge the security rules of a cloud: which connections the nodes' interfaces admit, and which rule would help."""
