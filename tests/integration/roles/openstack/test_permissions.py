@@ -5,8 +5,9 @@ import pytest
 
 from tests.integration.playing import play
 from tests.unit.interpreter import OPENSTACK_SDK
-from tests.unit.plugins.plugin_utils._provisioning.test_openstack import SHOP, VNICS
+from tests.unit.plugins.plugin_utils._provisioning.test_openstack import VNICS
 
+SHOP = {"name": "shop", "address": "192.0.2.50", "prefix": 24}
 pytestmark = pytest.mark.ansible
 
 
