@@ -11,11 +11,12 @@ from pathlib import Path
 import pytest
 
 from tests.unit.interpreter import ENVIRONMENT, ROOT
+from tools import action_pages
 
 pytestmark = pytest.mark.ansible
 
 ACTIONS = sorted(path.stem for path in (ROOT / "plugins/action").glob("*.py"))
-MODULES = sorted(path.stem for path in (ROOT / "plugins/modules").glob("*.py"))
+MODULES = sorted({path.stem for path in (ROOT / "plugins/modules").glob("*.py")}.difference(action_pages.ACTIONS))
 END = '\nif __name__ == "__main__":'
 HOOK_PATH, DEVICE_PASSWORD, SUDO_PASSWORD = "T0-hook-canary", "device-canary", "sudo-canary"
 INVENTORY = {

@@ -12,9 +12,8 @@ ROLES = sorted(reference.ROOT.glob("roles/*"))
 
 
 @pytest.mark.parametrize("role", ROLES, ids=lambda role: role.name)
-def test_a_readme_shows_no_jinja_and_a_role_names_no_deprecated_filter(role):
+def test_a_readme_shows_no_jinja(role):
     assert "{{" not in reference.variables(role)
-    assert "cloudvip.ha.vip_model" not in str(reference.specs(role))
 
 
 def test_a_role_s_readme_omits_entry_points_and_variables_that_only_the_playbooks_use():

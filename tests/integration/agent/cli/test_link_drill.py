@@ -200,7 +200,7 @@ def test_the_link_down_drill_warns_unless_the_standby_would_win_the_resulting_pa
     site = {**cluster, "addresses": dict.fromkeys(range(cluster.get("nodes", 2)))}
     config = SimpleNamespace(site={**site, "instances": cluster.get("fencing") == "oci"})
     properties = {"stonith-enabled": str("fencing" in cluster), "stonith-action": cluster.get("action", "reboot")}
-    monkeypatch.setattr(isolation.process, "run", lambda argv: properties.get(argv[4], argv[-1]).encode())
+    monkeypatch.setattr("cloudvip.base.process.run", lambda argv: properties.get(argv[4], argv[-1]).encode())
 
     risks = list(isolation.isolation_risks(config, ONLY_LINK._replace(**loss)))
 

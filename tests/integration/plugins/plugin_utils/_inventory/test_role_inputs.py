@@ -19,6 +19,13 @@ from tests.wrong_inputs import REFUSED
 
 pytestmark = pytest.mark.ansible
 ROLES = ["firewall", "vip_agent", "pacemaker", "oci"]
+VALIDATE = """
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.action import Action
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.role_inputs import role_input_problems
+class ActionModule(Action):
+    def act(self):
+        return {"problems": role_input_problems(self.values, ["a"], self.hostvars, ["pacemaker"])}
+"""
 
 
 def problems(**variables: Any) -> list[str]:
@@ -73,17 +80,17 @@ def test_the_validation_makes_no_deep_copy_of_a_value() -> None:
 
 
 def test_a_role_variable_that_cannot_be_evaluated_before_the_run_is_not_refused(tmp_path: Path) -> None:
-    check = {
-        "ansible.builtin.assert": {"that": "found == ['pacemaker_token = \\'2s\\': expected a whole number']"},
-        "vars": {"found": "{{ ['a'] | cloudvip.ha.role_input_problems(hostvars, ['pacemaker']) }}"},
-    }
+    (tmp_path / "action_plugins").mkdir()
+    (tmp_path / "action_plugins/validate.py").write_text(VALIDATE)
+    expected = "found.problems == ['pacemaker_token = \\'2s\\': expected a whole number']"
+    tasks = [{"validate": {}, "register": "found"}, {"ansible.builtin.assert": {"that": expected}}]
     later = {
         "pacemaker_wait_timeout": "{{ not_known_yet.seconds }}",
         "pacemaker_dc_deadtime": "{{ lookup('ansible.builtin.file', '/not/there/yet') | int }}",
         "pacemaker_token": "{{ 2 }}s",
     }
 
-    played = play(tmp_path, [{"hosts": "all", "gather_facts": False, "tasks": [check]}], "a,", **later)
+    played = play(tmp_path, [{"hosts": "all", "gather_facts": False, "tasks": tasks}], "a,", **later)
 
     assert played.good, played.output
 
