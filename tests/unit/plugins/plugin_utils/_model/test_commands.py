@@ -36,7 +36,7 @@ NEED_A_SHELL = {
     '/usr/bin/test -n "$(true)"': "$ in double quotes",
     '/usr/bin/test -n "${NOTHING}"': "$ in double quotes",
     "/usr/bin/test ! -e /etc/passw*": "unquoted *",
-    "/usr/bin/test ! -e ~root/.": "unquoted ~",
+    "/usr/bin/test ! -e ~daemon/.": "unquoted ~",
     "/usr/bin/test #comment": "unquoted #",
 }
 HONEST = (
