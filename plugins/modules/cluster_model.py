@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # `make reference` writes this page from plugins/action/cluster_model.py, which has the code.
-from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_model
