@@ -26,7 +26,7 @@ Reports = Mapping[str, Mapping[str, Any]]
 
 _MODULES = (
     *(f"cloudvip/base/{name}" for name in ("__init__", "arguments", "clock", "config", "crash", "model")),
-    *(f"cloudvip/base/{name}" for name in ("fapolicyd", "process", "state", "systemd")),
+    *(f"cloudvip/base/{name}" for name in ("fapolicyd", "log", "migrations", "process", "state", "systemd")),
     "cloudvip/__init__",
     *(f"cloudvip/core/{name}" for name in ("__init__", "automounts", "checks", "disks")),
     *(f"cloudvip/core/{name}" for name in ("service_check", "service_test")),

@@ -3,9 +3,11 @@
 
 from __future__ import annotations
 
+import io
 import json
 import subprocess
 import sys
+import zipfile
 from pathlib import Path
 from typing import Any
 
@@ -19,10 +21,12 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.check_trial imp
     review_by_engine,
     review_without_services,
 )
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.paths import AGENT
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import Problems
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.services import parse_services
 
 from tests.unit.agent.health_checks import http, script
+from tests.unit.layers import ImportGraph
 
 PAGE = http("page", "http://127.0.0.1/health")
 WEB = {"name": "web", "unit": "nginx", "group": "main"}
@@ -170,6 +174,13 @@ def test_a_services_health_check_is_installed_only_after_a_successful_trial_run(
 
     assert (not review.refusals) is accepted
     assert json.loads(review.files[0]["content"]) == request(wanted)["services"][0]["check"]
+
+
+def test_the_zip_archive_has_each_module_that_its_modules_import_also_inside_functions():
+    files = zipfile.ZipFile(io.BytesIO(archive())).namelist()
+    packed = {file.removesuffix(".py").removesuffix("/__init__").replace("/", ".") for file in files}
+
+    assert {other for name, other in ImportGraph(AGENT / "cloudvip").edges if name in packed} <= packed
 
 
 def test_the_zip_archive_that_tries_out_health_checks_runs_without_cloudvip_installed(tmp_path: Path) -> None:
