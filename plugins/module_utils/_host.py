@@ -16,6 +16,7 @@ from typing import Any, Dict, FrozenSet, List, Mapping, NamedTuple, Optional, Se
 
 from . import _migrations, _persistence
 from ._persistence import Persistence, Run
+from ._record.marks import has_mark
 from ._record.store import Record
 from ._sealed import sealed_checks, sealed_site
 
@@ -28,7 +29,7 @@ CHECKS_FILE = "/etc/cloudvip/checks.json"
 _PEER_GENERATION_FILE = "/var/lib/cloudvip/generation.json"
 _CLAIM_FILES = "/run/cloudvip/claimed-*.json"
 _ROUTER_UNIT = "/etc/systemd/system/cloudvip-router.service"
-# The drop-in with which only the cluster can start a service's unit.
+# The drop-in with which only the cluster can start a service's unit. Other drop-ins have this name, but not its mark.
 _SERVICE_DROP_IN = re.compile(r"/([^/]+)\.service\.d/50-cloudvip\.conf$")
 
 # The priority and the routing tables of the mover's `ip rule` entries. A rule with both counts as cloudvip's.
@@ -244,11 +245,11 @@ def _site(config: Mapping[str, Any]) -> Dict[str, Any]:
             site["routing"] = True
         # The module that writes the record reports one that cannot be read.
         with suppress(OSError):
-            record = Record(check_mode=True)
-            files = [path for path in record.entries["files"] if path.endswith("/cloudvip.prom")]
+            recorded = Record(check_mode=True).entries["files"]
+            files = [path for path in recorded if path.endswith("/cloudvip.prom")]
             site.update({"metrics_files": files} if files else {})
-            drop_ins = filter(None, map(_SERVICE_DROP_IN.search, record.entries["files"]))
-            units = sorted(found.group(1) for found in drop_ins if record.owns(Path(found.string)))
+            drop_ins = filter(None, map(_SERVICE_DROP_IN.search, recorded))
+            units = sorted(found.group(1) for found in drop_ins if has_mark(Path(found.string)))
             site.update({"controlled_units": units} if units else {})
     return site
 

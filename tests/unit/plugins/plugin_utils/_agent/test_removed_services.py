@@ -5,6 +5,7 @@ import json
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._host import read_config
+from ansible_collections.cloudvip.ha.plugins.module_utils._record.store import Record
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent import network, plan
 
 from tests.unit.plugins.plugin_utils._model.test_values import NODES, SHOP, model, problems, vnics
@@ -60,3 +61,16 @@ def test_only_our_drop_in_shows_that_an_interrupted_run_has_not_given_a_unit_bac
     fact = {"site": read_config(str(config)).site}
 
     assert plan.removed_units(model([SHOP], services=[WEB, DB | ABSENT]), fact) == removed
+
+
+def test_our_drop_in_for_a_network_tool_of_aws_does_not_make_it_a_removed_service(tmp_path, monkeypatch):
+    monkeypatch.setenv("CLOUDVIP_ROOT", str(tmp_path))
+    drop_in, config = tmp_path / DROP_IN[1:].replace("mariadb", "nm-cloud-setup"), tmp_path / "config.json"
+    text, record = b"Environment=NM_CLOUD_SETUP_EC2=no", Record(check_mode=False)
+    record.add_file("vip_agent", drop_in, text)
+    record.save()
+    drop_in.parent.mkdir(parents=True)
+    drop_in.write_bytes(text)
+    config.write_text(json.dumps({"site": {"units": ["nginx"]}}))
+
+    assert plan.removed_units(model([SHOP], services=[WEB]), {"site": read_config(str(config)).site}) == []
