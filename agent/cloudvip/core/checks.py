@@ -231,9 +231,9 @@ def run_checks_as_user(checks: Sequence[Check], seconds: float = math.inf) -> Di
         return run_checks(checks, seconds)
     import pwd
 
-    # Script checks need these modules. Load them now, because only root can read the open archive.
-    importlib.import_module("cloudvip.base.arguments")
-    importlib.import_module("cloudvip.base.process")
+    # The child process may need these modules. Load them now, because only root can read the open archive.
+    for module in ("arguments", "migrations", "process"):
+        importlib.import_module(f"cloudvip.base.{module}")
 
     try:
         account = pwd.getpwnam(name)

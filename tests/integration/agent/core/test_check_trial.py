@@ -6,11 +6,14 @@ from __future__ import annotations
 import json
 import os
 import shutil
+import subprocess
+import sys
 import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.check_trial import archive
 from cloudvip.base.config import Reader
 from cloudvip.base.state import State
 from cloudvip.core.checks import LOCKED_OUT, load, parse, run_checks_as_user
@@ -73,15 +76,19 @@ def test_a_world_writable_check_script_is_not_tried_as_root_but_an_already_insta
 
 
 @pytest.mark.root
-def test_health_checks_still_run_if_the_installed_cloudvip_command_is_too_old_for_the_new_options(
-    program, tmp_path, monkeypatch
-):
+def test_health_checks_still_run_if_the_installed_cloudvip_command_is_too_old_for_the_new_options(program, tmp_path):
     program.write_text("#!/bin/sh\necho 'cloudvip: error: unrecognized arguments: --json --file' >&2\nexit 2\n")
-    monkeypatch.setattr("cloudvip.core.checks.PROGRAM", str(program))
     file = tmp_path / "checks.json"
     file.write_text(json.dumps({"user": "nobody", "checks": [script("up", "/bin/true"), script("down", "/bin/false")]}))
+    # As on a node, the checks' user cannot import from the trial's archive.
+    (tmp_path / "trial.zip").write_bytes(archive())
+    tmp_path.chmod(0o700)
+    code = (
+        "import sys; sys.path.insert(0, 'trial.zip'); from cloudvip.core import checks;"
+        f"checks.PROGRAM = '{program}'; print(*checks.run_checks_as_user(checks.load('checks.json')))"
+    )
 
-    assert list(run_checks_as_user(load(str(file)))) == ["down"]
+    assert subprocess.check_output([sys.executable, "-IS", "-c", code], cwd=tmp_path, text=True) == "down\n"
 
 
 @pytest.mark.root
