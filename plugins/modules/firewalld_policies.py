@@ -412,11 +412,12 @@ def main() -> None:
     if not module.check_mode:
         for command in commands:
             node.run("firewall-cmd", *command)
-    empty = [name for name, text in texts.items() if module.params["unload"] and not text and name in loaded.policies]
+    removed = [name for name, text in texts.items() if module.params["unload"] and not text]
+    empty = [name for name in removed if name in loaded.policies]
     harm = "would change other rules too"
     if empty and node.has_network_disk():
         harm = "can cut off a network disk"
-    elif empty and node.runtime_is_permanent(empty):
+    elif empty and node.runtime_is_permanent(removed):
         empty, commands = [], [*commands, ["--reload"]]
         if not module.check_mode:
             node.run("firewall-cmd", "--reload")

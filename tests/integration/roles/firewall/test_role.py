@@ -336,9 +336,12 @@ def test_removed_firewalld_policies_are_unloaded_unless_the_reload_would_close_a
     policy.touch()
     (firewalld.root / "in-force/ports").write_text(opened)
     (firewalld.etc / "firewalld/policies").mkdir(parents=True, exist_ok=True)
+    # For some seconds, firewalld still lists a deleted policy as permanent, also one that it has never loaded.
+    (firewalld.etc / "firewalld/policies/cloudvip-fw-bans.xml").write_text("<policy/>")
+    removed = {"cloudvip-peers": "", "cloudvip-fw-bans": ""}
 
     with firewalld.make():
-        answer = firewalld.module("firewalld_policies", policies={"cloudvip-peers": ""}, unload=True)
+        answer = firewalld.module("firewalld_policies", policies=removed, unload=True)
 
     assert calls(firewalld) == ([] if opened else ["--reload"])
     assert policy.exists() == bool(opened) == ("cloudvip-peers" in "".join(answer["left"]))
