@@ -18,6 +18,8 @@ from .checks import HOST, http_url
 # Paths in /tmp and /var/tmp are refused, because the service that polls the elector runs with PrivateTmp.
 _PATH = re.compile(r"(?!/tmp/|/var/tmp/)/.+"), "an absolute path on the nodes, outside of /tmp and /var/tmp"
 _TLS = {"cafile": _PATH, "certfile": _PATH, "keyfile": _PATH, "server_name": (HOST, "a host name or an IP address")}
+# A parameter of a URL's query whose name says that it is a secret.
+_SECRET = re.compile(r"[?&]((?:[\w-]*(?:token|secret|password)|(?:api[_-]?)?key))=", re.IGNORECASE)
 
 
 def parse_elector(
@@ -35,6 +37,12 @@ def parse_elector(
             )
             example = "http://127.0.0.1:8008/primary, or /leader in a Patroni standby cluster"
             problems.add(settings.label("elector", node), urls[node], f"{expected}, such as {example}")
+        elif secret := _SECRET.search(urls[node]):
+            problems.add_message(
+                f"{settings.label('elector', node)} has the parameter {secret[1]}: expected a URL without a secret, "
+                "because -v and a fact cache show it. Log in with certfile and keyfile in cloudvip_elector_tls, or "
+                "name a proxy on the node that adds the secret"
+            )
         elif given:
             tls[node] = _tls(given, settings.label("elector_tls", node), urls[node], problems)
     if checks:

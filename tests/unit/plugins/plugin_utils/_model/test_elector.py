@@ -54,3 +54,15 @@ def test_a_key_that_was_pasted_in_place_of_its_path_is_not_shown():
     (problem,) = reviewed({}, {}, engine="external", elector=HTTPS, elector_tls=tls)["problems"]
 
     assert "canary" not in problem
+
+
+@pytest.mark.parametrize("query", ["token=canary", "lag=1MB&API_KEY=canary", "password=canary"])
+def test_a_secret_in_the_urls_query_is_refused_and_not_shown(query):
+    (problem,) = reviewed({}, {"elector": f"{HTTPS}?{query}"}, engine="external")["problems"]
+
+    assert "without a secret" in problem
+    assert "canary" not in problem
+
+
+def test_the_url_may_have_other_parameters():
+    assert reviewed({}, {}, engine="external", elector=f"{HTTPS}?lag=1MB&tag_key=a")["problems"] == []
