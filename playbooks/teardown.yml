@@ -101,7 +101,7 @@
       ansible.builtin.import_tasks: tasks/skip_failed_clusters.yml
 
     # The run holds the lock, so no other run changes the cluster between the question and the answer.
-    - name: List what the nodes and the cloud will lose
+    - name: List the items that the teardown will delete on the nodes and in the cloud
       cloudvip.ha.operation:
         step: plan_teardown
         model: "{{ cloudvip_model }}"

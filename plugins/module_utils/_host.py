@@ -29,7 +29,8 @@ CHECKS_FILE = "/etc/cloudvip/checks.json"
 _PEER_GENERATION_FILE = "/var/lib/cloudvip/generation.json"
 _CLAIM_FILES = "/run/cloudvip/claimed-*.json"
 _ROUTER_UNIT = "/etc/systemd/system/cloudvip-router.service"
-# The drop-in with which only the cluster can start a service's unit. Other drop-ins have this name, but not its mark.
+# The drop-in with which only the cluster can start a service's unit. The drop-in for nm-cloud-setup in AWS has the
+# same file name, so `has_mark` tells them apart by their content.
 _SERVICE_DROP_IN = re.compile(r"/([^/]+)\.service\.d/50-cloudvip\.conf$")
 
 # The priority and the routing tables of the mover's `ip rule` entries. A rule with both counts as cloudvip's.

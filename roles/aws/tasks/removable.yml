@@ -14,7 +14,7 @@
     ansible_become: false
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
 
-- name: Removable | Store what a teardown would delete, for its question
+- name: Removable | Store the cloud objects that a teardown would delete, for the confirmation prompt
   ansible.builtin.set_fact:
     aws_deletions: "{{ __aws_result.deletions }}"
   when: __aws_result is not skipped

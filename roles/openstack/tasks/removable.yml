@@ -14,7 +14,7 @@
     ansible_become: false
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
 
-- name: Removable | Store what a teardown would delete, for its question
+- name: Removable | Store the cloud objects that a teardown would delete, for the confirmation prompt
   ansible.builtin.set_fact:
     openstack_deletions: "{{ __openstack_result.deletions }}"
   when: __openstack_result is not skipped
