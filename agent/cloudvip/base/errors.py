@@ -1,13 +1,17 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Errors of cloud API calls, classified by how the caller should react."""
 
+import contextlib
 import enum
-from typing import Any, Optional
+from typing import Any, Callable, Iterator, Optional
 
 THROTTLED = (
     "the cloud throttles the calls of this account: wait, move nothing, and find the clients that use up the limit"
 )
 _INCOMPLETE = "look again; if the field is still missing, report it: see docs/diagnosis.md#report-a-bug"
+
+# Called just before a request is sent. A non-empty result cancels the request, and is the reason. `str` never does.
+AbortReason = Callable[[], str]
 
 
 class ErrorKind(enum.Enum):
@@ -34,13 +38,7 @@ class CloudError(Exception):
     remedy: advice for `cloudvip doctor` to print, if the error itself shows what to do.
     """
 
-    def __init__(
-        self,
-        kind: ErrorKind,
-        message: str,
-        retry_after: Optional[float] = None,
-        remedy: str = "",
-    ) -> None:
+    def __init__(self, kind: ErrorKind, message: str, retry_after: Optional[float] = None, remedy: str = "") -> None:
         super().__init__(message)
         self.kind = kind
         self.retry_after = retry_after
@@ -52,6 +50,21 @@ class MissingFieldError(CloudError):
 
     def __init__(self, call: str, field: str) -> None:
         super().__init__(ErrorKind.RETRYABLE, f"the response to {call} has no {field}", remedy=_INCOMPLETE)
+
+
+def raise_if_aborted(abort_reason: AbortReason) -> None:
+    reason = abort_reason()
+    if reason:
+        raise CloudError(ErrorKind.FATAL, reason)
+
+
+@contextlib.contextmanager
+def prefixed(subject: str) -> Iterator[None]:
+    """Put the name of a call or a node before the message of a CloudError."""
+    try:
+        yield
+    except CloudError as error:
+        raise CloudError(error.kind, f"{subject}: {error}") from error
 
 
 def required(data: Any, call: str, path: str, kind: type = str) -> Any:

@@ -59,6 +59,14 @@ def in_parallel(work: Callable[[_T], Optional[Iterator[None]]], items: Sequence[
     return crashes[0] if crashes else ""
 
 
+def call_timeout(seconds: float, deadline: Deadline) -> float:
+    """Return the timeout of one call: `seconds`, or less before the deadline. Raises CloudError after it."""
+    timeout = min(seconds, deadline.remaining())
+    if timeout <= 0:
+        raise CloudError(ErrorKind.RETRYABLE, "no time left")
+    return timeout
+
+
 def backoff(error: CloudError, attempt: int, calls: int, uniform: Callable[[float, float], float]) -> Optional[float]:
     """Return the back-off in seconds before the next attempt, or None if a retry is pointless.
 

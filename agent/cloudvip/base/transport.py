@@ -13,11 +13,19 @@ import socket
 import ssl
 import threading
 import time
-from typing import Any, Callable, Dict, List, NamedTuple, Optional
+from typing import Any, Dict, List, NamedTuple, Optional
 
 from cloudvip import VERSION
 from cloudvip.base import crash
-from cloudvip.base.errors import THROTTLED, CloudError, ErrorKind, classify, with_request_id
+from cloudvip.base.errors import (
+    THROTTLED,
+    AbortReason,
+    CloudError,
+    ErrorKind,
+    classify,
+    raise_if_aborted,
+    with_request_id,
+)
 from cloudvip.base.state import State
 
 # Timeout in seconds for the TCP connection, shared by all addresses of a host. The TLS handshake gets the same again.
@@ -154,13 +162,12 @@ class Endpoint:
         headers: Dict[str, str],
         body: bytes,
         timeout: float,
-        abort_reason: Optional[Callable[[], str]] = None,
+        abort_reason: AbortReason = str,
     ) -> Response:
         """Send one request and return the response, whatever its status.
 
         timeout: seconds for the whole call, however slowly the server sends.
-        abort_reason: called after connecting, just before sending. A non-empty result cancels the request, and is the
-            reason.
+        abort_reason: called after connecting, just before sending.
         Raises CloudError: RETRYABLE if there is no response, FATAL if `abort_reason` cancelled the request or the
         server's certificate is not trusted.
         """
@@ -172,9 +179,7 @@ class Endpoint:
                 raise ValueError("a line break in a header")
             request = "\r\n".join([*lines, "\r\n"]).encode("ascii") + body
             with contextlib.closing(self._establish(end)) as connection:
-                refusal = abort_reason() if abort_reason else ""
-                if refusal:
-                    raise CloudError(ErrorKind.FATAL, refusal)
+                raise_if_aborted(abort_reason)
                 connection.settimeout(time_left(end))
                 connection.sendall(request)
                 return _receive(connection, end)

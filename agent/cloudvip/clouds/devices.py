@@ -6,12 +6,12 @@ in the cluster's configuration or on a command line.
 """
 
 import os
-from typing import Callable, Dict, Mapping, NamedTuple, Optional, Tuple
+from typing import Dict, Mapping, NamedTuple, Tuple
 
 from cloudvip.base import crash, process
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import Config, Reader, read
-from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.errors import AbortReason, CloudError, ErrorKind, raise_if_aborted
 from cloudvip.base.state import State
 from cloudvip.clouds.fence_flags import false_options, is_off_by_default
 from cloudvip.clouds.fencing import ANSWER_SECONDS
@@ -67,13 +67,9 @@ class DevicePower(Power):
         self.queried_uptime, self.response_time = self.clock.uptime(), self.clock.now()
         return OFF if status else ON
 
-    def act(
-        self, instance_id: str, action: str, deadline: Deadline, abort_reason: Optional[Callable[[], str]] = None
-    ) -> str:
+    def act(self, instance_id: str, action: str, deadline: Deadline, abort_reason: AbortReason = str) -> str:
         """Switch the node on or off, and return the new state. The fence agent blocks until the switch is done."""
-        refusal = abort_reason() if abort_reason else ""
-        if refusal:
-            raise CloudError(ErrorKind.FATAL, refusal)
+        raise_if_aborted(abort_reason)
         status, output = self._run(instance_id, action, deadline.remaining())
         if status != 0:
             raise self._failure(instance_id, status, output)

@@ -20,7 +20,7 @@ from typing import (
 
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import Config
-from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.errors import AbortReason, CloudError, ErrorKind
 from cloudvip.base.model import Presence, Vip
 from cloudvip.base.netdev import Interface
 from cloudvip.base.state import State
@@ -153,18 +153,10 @@ class Driver(abc.ABC):
     call_seconds = CALL_SECONDS
 
     @abc.abstractmethod
-    def assign(
-        self,
-        vips: Sequence[Vip],
-        deadline: Deadline,
-        done: Callable[[AssignResult], None],
-        abort_reason: Callable[[], str],
-    ) -> None:
+    def assign(self, vips: Sequence[Vip], deadline: Deadline, abort_reason: AbortReason) -> Iterator[AssignResult]:
         """Make the cloud deliver each VIP to this node, retrying transient errors.
 
-        done: called with each VIP's result, from any thread. All results are in when this method returns, which is at
-            the deadline at the latest.
-        abort_reason: called just before each request. A non-empty result aborts the assignment, and is the reason.
+        Yield one result for each VIP, the last one at the deadline at the latest.
         """
 
     @abc.abstractmethod

@@ -5,7 +5,7 @@ import abc
 from typing import Dict, Iterator, Optional
 
 from cloudvip.base.clock import Clock, Deadline
-from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.errors import CloudError, ErrorKind, prefixed
 from cloudvip.base.findings import PLAYBOOK, Finding, failure, ok, warning
 from cloudvip.clouds.power import InstancePower, Power
 
@@ -65,10 +65,8 @@ class FenceDriver(abc.ABC):
     def monitor(self, deadline: Deadline) -> None:
         """Check that the power state of every node can be read."""
         for name, instance_id in self.nodes.items():
-            try:
+            with prefixed(name):
                 self.power.state(instance_id, deadline)
-            except CloudError as error:
-                raise CloudError(error.kind, f"{name}: {error}") from error
 
 
 def examine_fencing(instances: InstancePower, nodes: Dict[str, str], deadline: Deadline) -> Iterator[Finding]:

@@ -6,7 +6,7 @@ import contextlib
 from typing import Callable, NamedTuple, Optional, Tuple
 
 from cloudvip.base.clock import Clock, Deadline
-from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.errors import AbortReason, CloudError, ErrorKind, raise_if_aborted
 from cloudvip.base.findings import Finding
 
 # Seconds between polls of an instance's state. The interval backs off to _LONGEST_PAUSE while the API fails.
@@ -57,9 +57,7 @@ class Power(abc.ABC):
         """Return the instance's state, as the cloud names it. Raises CloudError if it cannot be read."""
 
     @abc.abstractmethod
-    def act(
-        self, instance_id: str, action: str, deadline: Deadline, abort_reason: Optional[Callable[[], str]] = None
-    ) -> str:
+    def act(self, instance_id: str, action: str, deadline: Deadline, abort_reason: AbortReason = str) -> str:
         """Start a power action, and return the instance's state afterwards. Raises CloudError."""
 
     def unrecognised(self, state: str) -> str:
@@ -87,14 +85,13 @@ class Power(abc.ABC):
         goal: PowerGoal,
         deadline: Deadline,
         on_state: Callable[[str], object] = str,
-        veto_reason: Callable[[], str] = str,
-        abort_reason: Optional[Callable[[], str]] = None,
+        veto_reason: AbortReason = str,
+        abort_reason: AbortReason = str,
     ) -> None:
         """Poll the instance, and send the goal's action as needed, until its state proves that the goal is reached.
 
         on_state: called with the state after each poll.
-        veto_reason, abort_reason: called before each action, and again just before its request is sent. A non-empty
-            result aborts, and is the reason.
+        veto_reason, abort_reason: called before each action, and again just before its request is sent.
         Raises CloudError if there is no proof by the deadline. A timeout, a denial or a 404 proves nothing: the
         instance may still be running.
         """
@@ -107,9 +104,7 @@ class Power(abc.ABC):
                 states.add(found)
                 is_done = found in goal.done
                 if not is_done and found not in goal.under_way + goal.dead_ends:
-                    refusal = veto_reason()
-                    if refusal:
-                        raise CloudError(ErrorKind.FATAL, refusal)
+                    raise_if_aborted(veto_reason)
                     found, is_sent = self.act(instance_id, goal.action, deadline, abort_reason), True
                 elif found in goal.graceful and not is_sent:
                     is_sent = True

@@ -88,7 +88,7 @@ class Fencing:
                 deadline,
                 on_state=lambda state: self._take_back(instance_id, state),
                 veto_reason=lambda: self._refusal(tie_breaker, deadline),
-                abort_reason=tie_breaker.expiry_reason if tie_breaker else None,
+                abort_reason=tie_breaker.expiry_reason if tie_breaker else str,
             )
         except CloudError as error:
             log.warning(f"fencing {name}: not known to be off: {error}")

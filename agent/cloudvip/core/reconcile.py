@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Try to serve some VIPs of a group, each by itself. A claim, a changed configuration and an audit all do that here."""
 
-from typing import TYPE_CHECKING, Any, Callable, Dict, Iterable, List, NamedTuple, Optional, Sequence
+from typing import TYPE_CHECKING, Any, Dict, Iterable, List, NamedTuple, Optional, Sequence
 
 from cloudvip.base import crash
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config, ConfigError
-from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.errors import AbortReason, CloudError, ErrorKind
 from cloudvip.base.model import Cause, Claim, Group, Pending, Vip
 from cloudvip.base.netdev import Interface, link_faults
 from cloudvip.core.events import MISSING, record_loss, record_restored
@@ -28,10 +28,10 @@ Results = Dict[str, Optional[Pending]]
 
 
 class Work(NamedTuple):
-    """One operation under the group's lock. abort_reason: see Driver.assign(). fields: those of its log line."""
+    """One operation under the group's lock. fields: those of its log line."""
 
     deadline: Deadline
-    abort_reason: Callable[[], str]
+    abort_reason: AbortReason
     fields: Dict[str, Any]
     patience: float = PATIENCE
     is_retry: bool = False
@@ -87,23 +87,22 @@ def _assign(
             work.fields["first_error"] = error
             node.log.warning(f"an attempt to claim has failed: {error}")
 
-    def done(result: "AssignResult") -> None:
-        results[result.vip.address] = result
-
     try:
         driver = node.cloud(config)
         driver.attempt_failed, patience = attempt_failed, work.patience
         driver.call_seconds = max(driver.call_seconds, min(patience, LONG_CALL) * is_slow)
         while vips and work.deadline.remaining() > 0:
-            driver.assign(vips, Deadline(node.clock, min(patience, work.deadline.remaining())), done, work.abort_reason)
+            deadline = Deadline(node.clock, min(patience, work.deadline.remaining()))
+            for result in driver.assign(vips, deadline, work.abort_reason):
+                results[result.vip.address] = result
             errors = [(vip, results[vip.address].error) for vip in vips]
             has_progressed = not all(error for _vip, error in errors)
             vips = [vip for vip, error in errors if has_progressed and error and error.kind is ErrorKind.RETRYABLE]
     except (ConfigError, OSError) as error:
         from cloudvip.clouds.driver import AssignResult
 
-        for vip in (vip for vip in vips if vip.address not in results):
-            done(AssignResult(vip, 0.0, 0, "", CloudError(ErrorKind.FATAL, str(error))))
+        for vip in vips:
+            results.setdefault(vip.address, AssignResult(vip, 0.0, 0, "", CloudError(ErrorKind.FATAL, str(error))))
 
 
 def _log_calls(results: Sequence["AssignResult"], fields: Dict[str, Any]) -> None:

@@ -9,7 +9,7 @@ import re
 import socket
 import threading
 import time
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from typing import Any
 
 import pytest
@@ -126,12 +126,8 @@ class FakeDriver(Driver):
         self.told: list[float] = []
 
     def assign(
-        self,
-        vips: Sequence[Vip],
-        deadline: Deadline,
-        done: Callable[[AssignResult], None],
-        abort_reason: Callable[[], str],
-    ) -> None:
+        self, vips: Sequence[Vip], deadline: Deadline, abort_reason: Callable[[], str]
+    ) -> Iterator[AssignResult]:
         del deadline
         self.abort_reason = abort_reason
         if self.meanwhile:
@@ -142,7 +138,7 @@ class FakeDriver(Driver):
             if not refusal:
                 self.sent.append(item.address)
             error = CloudError(ErrorKind.FATAL, refusal) if refusal else None
-            done(AssignResult(item, 0.0, 1, "REQ", error, self.note))
+            yield AssignResult(item, 0.0, 1, "REQ", error, self.note)
 
     def locate(self, vips: Sequence[Vip], deadline: Deadline) -> dict[str, Location]:
         del deadline

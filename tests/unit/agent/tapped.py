@@ -138,7 +138,7 @@ class TappedCloud:
         headers: dict[str, str],
         body: bytes,
         timeout: float,
-        abort_reason: Callable[[], str] | None = None,
+        abort_reason: Callable[[], str] = str,
     ) -> Response:
         """Replacement for Endpoint.call that records the call and applies the faults."""
         if endpoint.netloc == urlsplit(self.lab.metadata_url("vr1")).netloc:
@@ -154,7 +154,7 @@ class TappedCloud:
         call = Call(method, url.path, parse_qs(url.query), json.loads(body or "null"), request)
 
         def record() -> str:
-            refusal = abort_reason() if abort_reason else ""
+            refusal = abort_reason()
             if not refusal:
                 self.calls.append(call)
             return refusal

@@ -6,11 +6,20 @@ import hashlib
 import hmac
 import re
 import time
-from typing import TYPE_CHECKING, Callable, Dict, List, Mapping, Optional
+from typing import TYPE_CHECKING, Dict, List, Mapping
 
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import Config
-from cloudvip.base.errors import THROTTLED, CloudError, ErrorKind, MissingFieldError, with_request_id
+from cloudvip.base.errors import (
+    THROTTLED,
+    AbortReason,
+    CloudError,
+    ErrorKind,
+    MissingFieldError,
+    prefixed,
+    with_request_id,
+)
+from cloudvip.base.retry import call_timeout
 from cloudvip.base.state import State
 from cloudvip.base.transport import Endpoint, Response
 from cloudvip.clouds.aws.credentials import AwsCredential, CredentialCache
@@ -112,11 +121,7 @@ class Ec2Client:
         self._region = settings.text("region", bool, "a region")
 
     def call(
-        self,
-        action: str,
-        parameters: Mapping[str, str],
-        deadline: Deadline,
-        abort_reason: Optional[Callable[[], str]] = None,
+        self, action: str, parameters: Mapping[str, str], deadline: Deadline, abort_reason: AbortReason = str
     ) -> Response:
         """Call an EC2 action, and retry once if the credentials or the timestamp are rejected. Raises CloudError."""
         body = _form({"Action": action, "Version": _VERSION, **parameters})
@@ -138,21 +143,13 @@ class Ec2Client:
         return parsed(self.call(action, parameters, deadline), action)
 
     def _send(
-        self,
-        action: str,
-        body: bytes,
-        credential: AwsCredential,
-        deadline: Deadline,
-        abort_reason: Optional[Callable[[], str]],
+        self, action: str, body: bytes, credential: AwsCredential, deadline: Deadline, abort_reason: AbortReason
     ) -> Response:
-        timeout = min(self.call_seconds, deadline.remaining())
-        if timeout <= 0:
-            raise CloudError(ErrorKind.RETRYABLE, f"{action}: no time left")
         headers = signed(self.endpoint.netloc, self._region, body, credential, self.clock.now() + self.skew)
-        try:
-            return self.endpoint.call("POST", "/", headers, body, timeout, abort_reason)
-        except CloudError as error:
-            raise CloudError(error.kind, f"{action}: {error}") from error
+        with prefixed(action):
+            return self.endpoint.call(
+                "POST", "/", headers, body, call_timeout(self.call_seconds, deadline), abort_reason
+            )
 
 
 def parsed(response: Response, action: str) -> "Element":

@@ -3,10 +3,10 @@
 
 import collections
 import contextlib
-from typing import TYPE_CHECKING, Any, Callable, Dict, Generator, Iterator, List, NamedTuple, Optional, Sequence, Tuple
+from typing import TYPE_CHECKING, Any, Dict, Generator, Iterator, List, NamedTuple, Optional, Sequence, Tuple
 
 from cloudvip.base.clock import Deadline
-from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.errors import AbortReason, CloudError, ErrorKind
 from cloudvip.base.model import Presence, Vip
 from cloudvip.base.retry import backoff, in_parallel
 from cloudvip.clouds.aws.client import Ec2Client, request_id
@@ -42,13 +42,7 @@ class _PartResult(NamedTuple):
 class AwsDriver(Ec2Client, Driver):
     """The AWS driver. Raises ConfigError if an AWS setting is missing."""
 
-    def assign(
-        self,
-        vips: Sequence[Vip],
-        deadline: Deadline,
-        done: Callable[[AssignResult], None],
-        abort_reason: Callable[[], str],
-    ) -> None:
+    def assign(self, vips: Sequence[Vip], deadline: Deadline, abort_reason: AbortReason) -> Iterator[AssignResult]:
         """Move the VIPs here: one call for each interface's secondary addresses, each route and each Elastic IP."""
         calls: Dict[Tuple[str, Optional[Part]], List[Part]] = {}
         for vip in vips:
@@ -81,14 +75,10 @@ class AwsDriver(Ec2Client, Driver):
             with contextlib.suppress(OSError):
                 self._state.write(_MOVED + vip.address, {**(self._state.read(_MOVED + vip.address) or {}), **times})
             retried = next((result.retried for result in results if result.retried), "")
-            done(
-                AssignResult(
-                    vip, last.seconds, last.attempts, last.request_id, last.error, missing=gone, retried=retried
-                )
-            )
+            yield AssignResult(vip, last.seconds, last.attempts, last.request_id, last.error, "", gone, retried)
 
     def _move(
-        self, parts: Sequence[Part], interface: str, deadline: Deadline, abort_reason: Callable[[], str], left: int
+        self, parts: Sequence[Part], interface: str, deadline: Deadline, abort_reason: AbortReason, left: int
     ) -> Generator[None, None, _PartResult]:
         """Move parts with one call, and yield to the other calls before each back-off. left: see backoff()."""
         began = self.clock.monotonic()
@@ -98,14 +88,12 @@ class AwsDriver(Ec2Client, Driver):
             attempts = sum(failures.values()) + 1
             try:
                 response = self.call(parts[0].action, parameters(parts, interface), deadline, abort_reason)
-                return _PartResult(
-                    self.clock.monotonic() - began, attempts, request_id(response), None, retried=retried
-                )
+                return _PartResult(self.clock.monotonic() - began, attempts, request_id(response), retried=retried)
             except CloudError as error:
                 retried = str(error)
                 failures[error.kind] += 1
                 if len(parts) == 1 and not abort_reason() and self._is_missing(parts[0], error, deadline):
-                    return _PartResult(self.clock.monotonic() - began, attempts, "", None, is_missing=True)
+                    return _PartResult(self.clock.monotonic() - began, attempts, is_missing=True)
                 self.attempt_failed(retried)
                 wait = backoff(error, failures[error.kind], left, self.clock.uniform)
                 is_hopeless = attempts >= _CREDENTIAL_ATTEMPTS and not self.credentials.cached()

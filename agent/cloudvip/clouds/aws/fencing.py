@@ -1,11 +1,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Fencing in AWS: stop and start EC2 instances."""
 
-from typing import Callable, Dict, Optional
+from typing import Any, Dict, Optional
 
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import Config
-from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.errors import AbortReason, CloudError, ErrorKind
 from cloudvip.base.findings import PLAYBOOK, Finding, failure
 from cloudvip.base.state import State
 from cloudvip.clouds.aws.client import Ec2Client, parsed, text_in
@@ -41,18 +41,10 @@ class Ec2Instances(InstancePower):
         # Maps each state to the response field and the call that it was last read from, for error messages.
         self._sources: Dict[str, str] = {}
 
-    def drive_to(
-        self,
-        instance_id: str,
-        goal: PowerGoal,
-        deadline: Deadline,
-        on_state: Callable[[str], object] = str,
-        veto_reason: Callable[[], str] = str,
-        abort_reason: Optional[Callable[[], str]] = None,
-    ) -> None:
+    def drive_to(self, instance_id: str, goal: PowerGoal, *arguments: Any, **options: Any) -> None:
         """Bring the instance to the goal as Power.drive_to() does, but distrust `stopped` until a stop confirms it."""
         self._unconfirmed_stop = instance_id if goal is self.off else None
-        super().drive_to(instance_id, goal, deadline, on_state, veto_reason, abort_reason)
+        super().drive_to(instance_id, goal, *arguments, **options)
 
     def state(self, instance_id: str, deadline: Deadline) -> str:
         """Return the instance's state from DescribeInstances, or "said to be stopped" if that may be stale."""
@@ -60,9 +52,7 @@ class Ec2Instances(InstancePower):
         state = self._call_for_state("DescribeInstances", {"InstanceId.1": instance_id}, path, deadline)
         return "said to be stopped" if (instance_id, state) == (self._unconfirmed_stop, "stopped") else state
 
-    def act(
-        self, instance_id: str, action: str, deadline: Deadline, abort_reason: Optional[Callable[[], str]] = None
-    ) -> str:
+    def act(self, instance_id: str, action: str, deadline: Deadline, abort_reason: AbortReason = str) -> str:
         """Force-stop or start the instance, and return its new state."""
         parameters = {"InstanceId.1": instance_id, **(_HARD_STOP if action == _STOP else {})}
         state = self._call_for_state(action, parameters, "instancesSet/item/currentState/name", deadline, abort_reason)
@@ -88,12 +78,7 @@ class Ec2Instances(InstancePower):
         return denial_finding(subject, error) if error.kind is ErrorKind.PERMISSION else None
 
     def _call_for_state(
-        self,
-        action: str,
-        parameters: Dict[str, str],
-        path: str,
-        deadline: Deadline,
-        abort_reason: Optional[Callable[[], str]] = None,
+        self, action: str, parameters: Dict[str, str], path: str, deadline: Deadline, abort_reason: AbortReason = str
     ) -> str:
         sent_at = self.clock.uptime()
         response = self._client.call(action, parameters, deadline, abort_reason)

@@ -3,11 +3,11 @@
 
 import collections
 import contextlib
-from typing import Any, Callable, Dict, Iterator, Optional, Sequence, Set
+from typing import Any, Dict, Iterator, Optional, Sequence, Set
 
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import Config
-from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.errors import AbortReason, CloudError, ErrorKind
 from cloudvip.base.findings import Finding
 from cloudvip.base.model import Presence, Vip
 from cloudvip.base.retry import in_parallel
@@ -34,22 +34,16 @@ class CommandDriver(Driver):
         self._script = Script(config, state, clock)
         self._ledger = CallLedger(config.settings, state, clock)
 
-    def assign(
-        self,
-        vips: Sequence[Vip],
-        deadline: Deadline,
-        done: Callable[[AssignResult], None],
-        abort_reason: Callable[[], str],
-    ) -> None:
+    def assign(self, vips: Sequence[Vip], deadline: Deadline, abort_reason: AbortReason) -> Iterator[AssignResult]:
         """Claim the VIPs in turn. Give up after twice the script's time limit without a success. Raises OSError."""
         began, wasted = self._clock.monotonic(), 0.0
         waiting = {vip.address: vip for vip in vips}
         attempts: Dict[str, int] = collections.Counter()
         has_claimed = False
 
-        def finish(vip: Vip, error: Optional[CloudError], note: str = "", missing: str = "") -> None:
+        def finish(vip: Vip, error: Optional[CloudError], note: str = "", missing: str = "") -> AssignResult:
             waiting.pop(vip.address, None)
-            done(AssignResult(vip, self._clock.monotonic() - began, attempts[vip.address], "", error, note, missing))
+            return AssignResult(vip, self._clock.monotonic() - began, attempts[vip.address], "", error, note, missing)
 
         while waiting and wasted < 2 * self._script.timeout and deadline.remaining() > 0 and not abort_reason():
             started, due = self._clock.monotonic(), self._ledger.due(CLAIM, list(waiting))
@@ -63,7 +57,7 @@ class CommandDriver(Driver):
             try:
                 with self._state.lock(CLAIM_LOCK):
                     attempts[vip.address] += 1
-                    finish(vip, None, self._claim(vip, deadline, abort_reason))
+                    yield finish(vip, None, self._claim(vip, deadline, abort_reason))
                 has_claimed, wasted = True, 0.0
             except BusyError:
                 self._clock.sleep(TICK)
@@ -72,22 +66,22 @@ class CommandDriver(Driver):
                     break
                 recent = None if has_claimed else self._reusable(_DECISION_LEVEL, 0.0).get(vip.address)
                 if self._is_gone(vip, recent or self._ask(vip, deadline, abort_reason), deadline, abort_reason):
-                    finish(vip, None, missing=self._script.location(GONE).missing)
+                    yield finish(vip, None, missing=self._script.location(GONE).missing)
                     continue
                 wasted += self._clock.monotonic() - started
                 self.attempt_failed(str(error))
                 self._ledger.record_failure(CLAIM, vip.address, str(error))
                 if error.kind is ErrorKind.FATAL:
-                    finish(vip, error)
+                    yield finish(vip, error)
                 # Some providers refuse a repeated claim. Wait out the timeout, in which a peer's claim may still end.
                 elif wasted >= self._script.timeout:
                     for own in self._still_here(list(waiting.values()), deadline, abort_reason):
-                        finish(own, None, f"{own.address} is here although {error}")
+                        yield finish(own, None, f"{own.address} is here although {error}")
         for vip in list(waiting.values()):
             reason = abort_reason() or self._ledger.last_error(CLAIM, vip.address) or "other claims took all the time"
-            finish(vip, CloudError(ErrorKind.RETRYABLE, reason))
+            yield finish(vip, CloudError(ErrorKind.RETRYABLE, reason))
 
-    def _claim(self, vip: Vip, deadline: Deadline, abort_reason: Callable[[], str]) -> str:
+    def _claim(self, vip: Vip, deadline: Deadline, abort_reason: AbortReason) -> str:
         """Claim a VIP, wait until `locate` confirms that, and return a note for the log. Raises CloudError."""
         limit = Deadline(self._clock, min(self._script.timeout, deadline.remaining()))
         self._ledger.spend(CLAIM)
@@ -107,7 +101,7 @@ class CommandDriver(Driver):
         self._ledger.record_success(CLAIM, vip.address, place.owner)
         return note
 
-    def _still_here(self, vips: Sequence[Vip], deadline: Deadline, abort_reason: Callable[[], str]) -> Iterator[Vip]:
+    def _still_here(self, vips: Sequence[Vip], deadline: Deadline, abort_reason: AbortReason) -> Iterator[Vip]:
         """Yield the VIPs that were last seen on this node, if `locate` confirms that. Raises OSError."""
         seen = {address: self._script.location(owner) for address, (_age, owner) in self._ledger.answers().items()}
         for vip in (vip for vip in vips if vip.address in seen and seen[vip.address].presence is Presence.HERE):
@@ -120,7 +114,7 @@ class CommandDriver(Driver):
         working, answers = (v for v in vips if not self._ledger.last_error(LOCATE, v.address)), self._ledger.answers()
         return min(working, key=lambda vip: answers.get(vip.address, (0, GONE))[1] == GONE, default=None)
 
-    def _is_gone(self, vip: Vip, place: Location, deadline: Deadline, abort_reason: Callable[[], str] = str) -> bool:
+    def _is_gone(self, vip: Vip, place: Location, deadline: Deadline, abort_reason: AbortReason = str) -> bool:
         """Return whether the provider has lost a VIP for which `locate` has returned `place`. Raises OSError.
 
         A script may simply fail for a deleted address. In an outage, it would not answer for another VIP in between.
@@ -198,9 +192,7 @@ class CommandDriver(Driver):
                 return gone._replace(detail=error or gone.detail)
         return place or unknown(error or "not asked, to keep within cloudvip_command_rate_limit")
 
-    def _ask(
-        self, vip: Vip, deadline: Deadline, abort_reason: Callable[[], str], reserve: float = CLAIM_RESERVE
-    ) -> Location:
+    def _ask(self, vip: Vip, deadline: Deadline, abort_reason: AbortReason, reserve: float = CLAIM_RESERVE) -> Location:
         """Run `locate` regardless of the rate limit, and record the call. Raises OSError."""
         self._ledger.spend(LOCATE, reserve)
         place = self._script.locate(vip, deadline.remaining(), abort_reason)

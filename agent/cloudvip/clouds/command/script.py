@@ -12,7 +12,7 @@ from urllib.parse import quote
 from cloudvip.base import crash
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import Config, ConfigError, read
-from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.errors import AbortReason, CloudError, ErrorKind
 from cloudvip.base.model import Presence, Vip
 from cloudvip.base.state import State
 from cloudvip.clouds.driver import Location, gone_location
@@ -48,7 +48,7 @@ class Script:
         self.timeout = config.settings.number("timeout", 1, 3600)
         self._node_id = next((node_id for node_id, name in config.nodes.items() if name == config.node), "")
 
-    def locate(self, vip: Vip, seconds: float = LOCATE_SECONDS, abort_reason: Callable[[], str] = str) -> Location:
+    def locate(self, vip: Vip, seconds: float = LOCATE_SECONDS, abort_reason: AbortReason = str) -> Location:
         """Run `locate` for a VIP, and return its location. Any unexpected result is UNKNOWN."""
         try:
             output = self.run(LOCATE, vip, min(seconds, LOCATE_SECONDS), abort_reason)
@@ -110,7 +110,7 @@ class Script:
             "CLOUDVIP_SECONDS": str(max(1, round(seconds))),
         }
 
-    def run(self, verb: str, vip: Vip, seconds: float, abort_reason: Callable[[], str]) -> str:
+    def run(self, verb: str, vip: Vip, seconds: float, abort_reason: AbortReason) -> str:
         """Run the script, and return its stdout, which is not masked. Raises CloudError unless it exits with 0."""
         text, secrets = self.inputs()
         deadline = Deadline(self._clock, seconds)

@@ -7,22 +7,11 @@ conflict with a device outside of the cluster is reported, but moves nothing.
 """
 
 import contextlib
-from typing import (
-    TYPE_CHECKING,
-    Callable,
-    Collection,
-    Dict,
-    Iterator,
-    List,
-    NamedTuple,
-    Optional,
-    Sequence,
-    Set,
-    Tuple,
-)
+from typing import TYPE_CHECKING, Callable, Collection, Dict, Iterator, List, NamedTuple, Optional, Sequence, Set, Tuple
 
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import Config
+from cloudvip.base.errors import AbortReason
 from cloudvip.base.model import Presence, Vip
 from cloudvip.base.netdev import LOOPBACK, Interface, Netdev, NetdevError, find, places
 from cloudvip.base.process import detach
@@ -71,17 +60,10 @@ class L2Driver(Driver):
         self._clock = clock
         self._netdev = Netdev()
 
-    def assign(
-        self,
-        vips: Sequence[Vip],
-        deadline: Deadline,
-        done: Callable[[AssignResult], None],
-        abort_reason: Callable[[], str],
-    ) -> None:
+    def assign(self, vips: Sequence[Vip], deadline: Deadline, abort_reason: AbortReason) -> Iterator[AssignResult]:
         """Report success for every VIP, because a plain network has no API to call."""
         del deadline, abort_reason
-        for vip in vips:
-            done(AssignResult(vip, 0.0, 1, "", None))
+        return (AssignResult(vip, 0.0, 1, "", None) for vip in vips)
 
     def locate(self, vips: Sequence[Vip], deadline: Deadline) -> Dict[str, Location]:
         """Probe the network, and return each VIP's location by address.

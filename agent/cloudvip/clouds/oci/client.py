@@ -4,12 +4,20 @@
 import json
 import re
 import socket
-from typing import Any, Callable, Collection, Dict, List, NamedTuple, Optional
+from typing import Any, Collection, Dict, List, NamedTuple, Optional
 
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import Config
-from cloudvip.base.errors import CloudError, ErrorKind, MissingFieldError, required
+from cloudvip.base.errors import (
+    AbortReason,
+    CloudError,
+    ErrorKind,
+    MissingFieldError,
+    prefixed,
+    required,
+)
 from cloudvip.base.model import Vip
+from cloudvip.base.retry import call_timeout
 from cloudvip.base.state import State
 from cloudvip.base.transport import Endpoint, Response, raise_for_status
 from cloudvip.clouds.driver import CALL_SECONDS
@@ -145,9 +153,7 @@ class OciClient:
             return error.kind is not ErrorKind.AUTH
         return True
 
-    def get(
-        self, kind: IpKind, object_id: str, deadline: Deadline, abort_reason: Optional[Callable[[], str]] = None
-    ) -> PrivateIp:
+    def get(self, kind: IpKind, object_id: str, deadline: Deadline, abort_reason: AbortReason = str) -> PrivateIp:
         """Read one private IP or IPv6 object by its OCID. Raises CloudError."""
         operation = "Get" + kind.name
         response = self.send(operation, "GET", f"{kind.path}/{quote(object_id)}", deadline, abort_reason)
@@ -158,7 +164,7 @@ class OciClient:
         kind: IpKind,
         query: Dict[str, str],
         deadline: Deadline,
-        abort_reason: Optional[Callable[[], str]] = None,
+        abort_reason: AbortReason = str,
         ours: Collection[str] = (),
         skipped: Optional[List[CloudError]] = None,
     ) -> List[PrivateIp]:
@@ -189,17 +195,13 @@ class OciClient:
                 return found
             query["page"] = page
 
-    def look_up(
-        self, vip: Vip, deadline: Deadline, abort_reason: Optional[Callable[[], str]] = None
-    ) -> Optional[PrivateIp]:
+    def look_up(self, vip: Vip, deadline: Deadline, abort_reason: AbortReason = str) -> Optional[PrivateIp]:
         """Return the object that has the VIP's address now, whatever its OCID, or None. Raises CloudError."""
         query = {"subnetId": ids(vip).subnet_id, "ipAddress": vip.address}
         found = self.find(kind_of(vip), query, deadline, abort_reason, [ids(vip).private_ip_id])
         return found[0] if found else self.get_unlisted(vip, deadline, abort_reason)
 
-    def get_unlisted(
-        self, vip: Vip, deadline: Deadline, abort_reason: Optional[Callable[[], str]] = None
-    ) -> Optional[PrivateIp]:
+    def get_unlisted(self, vip: Vip, deadline: Deadline, abort_reason: AbortReason = str) -> Optional[PrivateIp]:
         """Read a VIP's object that a list has omitted, as it may while it is unassigned. Raises CloudError.
 
         Return None if it does not exist. A 404 can also mean "access denied", but the list call was permitted.
@@ -219,12 +221,7 @@ class OciClient:
         return self._call(operation, request, self.session.credential(), deadline)
 
     def send(
-        self,
-        operation: str,
-        method: str,
-        path: str,
-        deadline: Deadline,
-        abort_reason: Optional[Callable[[], str]] = None,
+        self, operation: str, method: str, path: str, deadline: Deadline, abort_reason: AbortReason = str
     ) -> Response:
         """Send an API call without a body, and retry with a new token if the first is rejected. Raises CloudError."""
         request = self._request(method, path)
@@ -247,15 +244,11 @@ class OciClient:
         request: OciRequest,
         credential: OciCredential,
         deadline: Deadline,
-        abort_reason: Optional[Callable[[], str]] = None,
+        abort_reason: AbortReason = str,
     ) -> Response:
-        timeout = min(self.call_seconds, deadline.remaining())
-        if timeout <= 0:
-            raise CloudError(ErrorKind.RETRYABLE, f"{operation}: no time left")
-        try:
+        with prefixed(operation):
+            timeout = call_timeout(self.call_seconds, deadline)
             response = signed_call(
                 self._endpoint, request, credential.key_id, credential.key, self._signing_clock, timeout, abort_reason
             )
-        except CloudError as error:
-            raise CloudError(error.kind, f"{operation}: {error}") from error
         return raise_for_status(response, operation)

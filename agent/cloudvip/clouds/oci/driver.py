@@ -6,21 +6,10 @@ IPv6 addresses are a separate object type, with equivalent calls under another p
 
 import collections
 import contextlib
-from typing import (
-    TYPE_CHECKING,
-    Any,
-    Callable,
-    Dict,
-    FrozenSet,
-    Generator,
-    Iterator,
-    Optional,
-    Sequence,
-    Tuple,
-)
+from typing import TYPE_CHECKING, Any, Callable, Dict, FrozenSet, Generator, Iterator, Optional, Sequence, Tuple
 
 from cloudvip.base.clock import Deadline
-from cloudvip.base.errors import CloudError, ErrorKind, MissingFieldError
+from cloudvip.base.errors import AbortReason, CloudError, ErrorKind, MissingFieldError
 from cloudvip.base.model import Presence, Vip
 from cloudvip.base.retry import backoff, in_parallel
 from cloudvip.clouds.driver import AssignResult, Driver, Location, NodeView, gone_location
@@ -88,13 +77,7 @@ class OciDriver(OciClient, Driver):
 
         return source_checks(self, node)
 
-    def assign(
-        self,
-        vips: Sequence[Vip],
-        deadline: Deadline,
-        done: Callable[[AssignResult], None],
-        abort_reason: Callable[[], str],
-    ) -> None:
+    def assign(self, vips: Sequence[Vip], deadline: Deadline, abort_reason: AbortReason) -> Iterator[AssignResult]:
         """Move the VIPs to this node, with one UpdatePrivateIp call for each, in parallel."""
         results: Dict[str, AssignResult] = {}
 
@@ -106,7 +89,7 @@ class OciDriver(OciClient, Driver):
         crashed = in_parallel(move, vips, deadline)
         late = CloudError(ErrorKind.RETRYABLE, crashed or "UpdatePrivateIp: no answer in time")
         for vip in vips:
-            done(results.get(vip.address) or AssignResult(vip, 0.0, 0, "", late))
+            yield results.get(vip.address) or AssignResult(vip, 0.0, 0, "", late)
 
     def locate(self, vips: Sequence[Vip], deadline: Deadline) -> Dict[str, Location]:
         """Return each VIP's location by address, with one list call for each VNIC and IP version, in parallel.
@@ -166,7 +149,7 @@ class OciDriver(OciClient, Driver):
         return Location(Presence.HERE if found.vnic_id == ids(vip).vnic_id else Presence.ELSEWHERE, "", found.vnic_id)
 
     def _assign(
-        self, vip: Vip, deadline: Deadline, abort_reason: Callable[[], str], left: Callable[[], int]
+        self, vip: Vip, deadline: Deadline, abort_reason: AbortReason, left: Callable[[], int]
     ) -> Generator[None, None, AssignResult]:
         """Move one VIP, and yield to the other VIPs before each back-off."""
         began = self.clock.monotonic()
@@ -222,7 +205,7 @@ class OciDriver(OciClient, Driver):
             self.clock.sleep(wait)
 
     def _update(
-        self, vip: Vip, object_id: str, credential: OciCredential, deadline: Deadline, abort_reason: Callable[[], str]
+        self, vip: Vip, object_id: str, credential: OciCredential, deadline: Deadline, abort_reason: AbortReason
     ) -> str:
         """Assign the address object to this node's VNIC, and return the request ID."""
         kind, vnic_id = kind_of(vip), ids(vip).vnic_id
@@ -250,7 +233,7 @@ class OciDriver(OciClient, Driver):
             raise with_policy_hint(error, operation) from error
 
     def _find_again(
-        self, vip: Vip, failure: CloudError, deadline: Deadline, abort_reason: Callable[[], str]
+        self, vip: Vip, failure: CloudError, deadline: Deadline, abort_reason: AbortReason
     ) -> Optional[PrivateIp]:
         """Look up the VIP's object after a denied call. Raises CloudError: `failure` if the lookup is denied too."""
         if not ids(vip).subnet_id:

@@ -292,7 +292,7 @@ def _first_claims(client: OciClient, node: NodeView, deadline: Deadline) -> Iter
 def _reboot(client: OciClient, deadline: Deadline) -> Iterator[Finding]:
     """Warn if Oracle has scheduled a maintenance reboot of this instance. Without INSTANCE_READ, yield nothing."""
     try:
-        answer = client.send("GetInstance", "GET", "instances/" + quote(client.settings.instance_id), deadline, None)
+        answer = client.send("GetInstance", "GET", "instances/" + quote(client.settings.instance_id), deadline)
         due = answer.json().get("timeMaintenanceRebootDue")
     except (CloudError, AttributeError):
         return

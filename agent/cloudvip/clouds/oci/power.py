@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Power control of OCI instances, for fencing."""
 
-from typing import Any, Callable, Dict, Optional
+from typing import Any, Dict, Optional
 
 from cloudvip.base.clock import Deadline
-from cloudvip.base.errors import CloudError, ErrorKind, MissingFieldError, required
+from cloudvip.base.errors import AbortReason, CloudError, ErrorKind, MissingFieldError, required
 from cloudvip.base.findings import Finding
 from cloudvip.clouds.oci.client import OciClient, quote, with_policy_hint
 from cloudvip.clouds.oci.permissions import refused
@@ -33,9 +33,7 @@ class OciInstances(InstancePower):
     def state(self, instance_id: str, deadline: Deadline) -> str:
         return self._call_for_state("GetInstance", "GET", instance_id, deadline)
 
-    def act(
-        self, instance_id: str, action: str, deadline: Deadline, abort_reason: Optional[Callable[[], str]] = None
-    ) -> str:
+    def act(self, instance_id: str, action: str, deadline: Deadline, abort_reason: AbortReason = str) -> str:
         return self._call_for_state("InstanceAction", "POST", instance_id, deadline, "?action=" + action, abort_reason)
 
     def check_may_stop(self, instance_id: str, deadline: Deadline) -> None:
@@ -66,7 +64,7 @@ class OciInstances(InstancePower):
         instance_id: str,
         deadline: Deadline,
         query: str = "",
-        abort_reason: Optional[Callable[[], str]] = None,
+        abort_reason: AbortReason = str,
     ) -> str:
         path = f"instances/{quote(instance_id)}{query}"
         try:

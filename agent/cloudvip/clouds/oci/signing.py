@@ -7,11 +7,11 @@ import functools
 import hashlib
 import os
 import time
-from typing import Any, Callable, Dict, List, NamedTuple, Optional, Tuple
+from typing import Any, Callable, Dict, List, NamedTuple, Tuple
 
 from cloudvip.base import process
 from cloudvip.base.clock import Clock
-from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.errors import AbortReason, CloudError, ErrorKind
 from cloudvip.base.state import State
 from cloudvip.base.transport import Endpoint, Response
 
@@ -219,7 +219,7 @@ def signed_call(
     key: str,
     clock: SigningClock,
     timeout: float,
-    abort_reason: Optional[Callable[[], str]] = None,
+    abort_reason: AbortReason = str,
     sign_host: bool = True,
 ) -> Response:
     """Sign and send a request, and return the response. Retry once after a 401 due to clock skew. Raises CloudError."""

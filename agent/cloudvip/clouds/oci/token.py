@@ -10,7 +10,7 @@ import threading
 from typing import TYPE_CHECKING, Any, Callable, Dict, List, NamedTuple, Optional
 
 from cloudvip.base.clock import Clock
-from cloudvip.base.errors import CloudError, ErrorKind, required
+from cloudvip.base.errors import CloudError, ErrorKind, prefixed, required
 from cloudvip.base.state import State
 from cloudvip.base.transport import Endpoint, Response, raise_for_status
 from cloudvip.clouds.oci.settings import OciSettings
@@ -116,10 +116,8 @@ class Federation:
         request = OciRequest("POST", endpoint.path, endpoint.netloc, json.dumps(body).encode("ascii"))
         key_id = f"{self._settings.tenancy_id}/{scheme}/{fingerprint(identity.certificate, algorithm)}"
         timeout = max(_TIMEOUT, self._call_seconds())
-        try:
+        with prefixed("federation"):
             return signed_call(endpoint, request, key_id, identity.key, self.signing_clock, timeout, sign_host=False)
-        except CloudError as error:
-            raise CloudError(error.kind, f"federation: {error}") from error
 
 
 class TokenCache:

@@ -5,13 +5,21 @@ It authenticates with an application credential, whose access rules normally per
 """
 
 import json
-from typing import Any, Callable, Dict, Optional, Set
+from typing import Any, Dict, Optional, Set
 
 from cloudvip.base import crash
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import Reader, read
-from cloudvip.base.errors import CloudError, ErrorKind, MissingFieldError, required, with_request_id
+from cloudvip.base.errors import (
+    AbortReason,
+    CloudError,
+    ErrorKind,
+    MissingFieldError,
+    required,
+    with_request_id,
+)
 from cloudvip.base.findings import Finding, failure
+from cloudvip.base.retry import call_timeout
 from cloudvip.base.state import State
 from cloudvip.base.transport import Endpoint, Response, raise_for_status
 from cloudvip.clouds.power import InstancePower, PowerGoal
@@ -72,9 +80,7 @@ class Nova(InstancePower):
         """
         return "" if state in _STATUSES or state in self._tasks else f"server.status in the response to {_SHOW}"
 
-    def act(
-        self, instance_id: str, action: str, deadline: Deadline, abort_reason: Optional[Callable[[], str]] = None
-    ) -> str:
+    def act(self, instance_id: str, action: str, deadline: Deadline, abort_reason: AbortReason = str) -> str:
         """Send a power action, and return "accepted", because Nova's response contains no state."""
         self._send("POST", instance_id, "/action", json.dumps({action: None}).encode("ascii"), deadline, abort_reason)
         return "accepted"
@@ -112,13 +118,7 @@ class Nova(InstancePower):
         return ""
 
     def _send(
-        self,
-        method: str,
-        instance_id: str,
-        path: str,
-        body: bytes,
-        deadline: Deadline,
-        abort_reason: Optional[Callable[[], str]] = None,
+        self, method: str, instance_id: str, path: str, body: bytes, deadline: Deadline, abort_reason: AbortReason = str
     ) -> Response:
         """Call Nova, and retry with a new token if the cached one is rejected. Raises CloudError."""
         what, target = f"{method} /servers/{instance_id}{path}", f"/servers/{instance_id}{path}"
@@ -157,15 +157,14 @@ class Nova(InstancePower):
         headers: Dict[str, str],
         body: bytes,
         deadline: Deadline,
-        abort_reason: Optional[Callable[[], str]] = None,
+        abort_reason: AbortReason = str,
     ) -> Response:
-        timeout = min(_TIMEOUT, deadline.remaining())
-        if timeout <= 0:
-            raise CloudError(ErrorKind.RETRYABLE, "no time left")
         headers = {"host": endpoint.netloc, "accept": "application/json", **headers}
         if body:
             headers.update({"content-type": "application/json", "content-length": str(len(body))})
-        return endpoint.call(method, endpoint.path + target, headers, body, timeout, abort_reason)
+        return endpoint.call(
+            method, endpoint.path + target, headers, body, call_timeout(_TIMEOUT, deadline), abort_reason
+        )
 
 
 def _is_url(value: str) -> bool:

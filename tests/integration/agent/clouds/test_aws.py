@@ -298,7 +298,7 @@ def test_a_new_route_does_not_reset_the_time_since_a_vips_claim(node, account, o
 
 @pytest.mark.parametrize(("call_seconds", "limit"), [(None, 8), (20, 20)])
 def test_call_seconds_limits_each_call_of_a_claim(node, monkeypatch, call_seconds, limit):
-    send, seen, results, config = Endpoint.call, set(), [], node.mover.config()
+    send, seen, config = Endpoint.call, set(), node.mover.config()
 
     def call(endpoint, method, *arguments):
         seen.add((method, arguments[3]))
@@ -308,7 +308,7 @@ def test_call_seconds_limits_each_call_of_a_claim(node, monkeypatch, call_second
     driver = node.mover.cloud(config)
     driver.call_seconds = call_seconds or driver.call_seconds
 
-    driver.assign(config.groups["main"].vips, Deadline(node.clock, 50), results.append, str)
+    results = list(driver.assign(config.groups["main"].vips, Deadline(node.clock, 50), str))
 
     assert [result.error for result in results] == [None] * 3
     assert {seconds for method, seconds in seen if method == "POST"} == {limit}
@@ -325,10 +325,10 @@ def test_calls_that_keep_failing_do_not_keep_the_others_from_their_first_attempt
 
     monkeypatch.setattr(Endpoint, "call", call)
     monkeypatch.setattr("cloudvip.base.retry._POOL", 1)
-    results, config = [], node.mover.config()
+    config = node.mover.config()
     first, _second, routed = config.groups["main"].vips
 
-    node.mover.cloud(config).assign([first, routed], Deadline(node.clock, 15), results.append, str)
+    results = list(node.mover.cloud(config).assign([first, routed], Deadline(node.clock, 15), str))
 
     assert "connection reset" in str(results[0].error)
     assert node.account.target(*DEFAULT.values()) == N2

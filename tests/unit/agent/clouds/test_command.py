@@ -294,7 +294,7 @@ def test_a_claim_does_not_outlive_an_agent_that_is_killed(make):
     code = (
         "import sys; from cloudvip.core.node import *; mover = LocalNode(sys.argv[1], State(sys.argv[2]));"
         "config = mover.config();"
-        "mover.cloud(config).assign(config.groups['main'].vips, Deadline(mover.clock, 60), print, str)"
+        "print(*mover.cloud(config).assign(config.groups['main'].vips, Deadline(mover.clock, 60), str))"
     )
     environment = {**os.environ, "PYTHONPATH": str(ROOT / "agent")}
     argv = [sys.executable, "-c", code, node.mover.config_file, node.provider / "run"]
@@ -318,9 +318,8 @@ def test_claims_of_several_vip_groups_never_overlap(make):
     results = []
 
     def assign(vips):
-        CLOUDS["command"].driver(node.config, node.state, Clock()).assign(
-            vips, Deadline(Clock(), 60), results.append, str
-        )
+        driver = CLOUDS["command"].driver(node.config, node.state, Clock())
+        results.extend(driver.assign(vips, Deadline(Clock(), 60), str))
 
     threads = [threading.Thread(target=assign, args=[vips]) for vips in (node.vips[:2], node.vips[2:])]
     for thread in threads:

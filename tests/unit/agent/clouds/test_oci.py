@@ -60,10 +60,8 @@ class Client(OciDriver):
 
     def claim(self, *vips: Vip, seconds: float = 50) -> list[AssignResult]:
         """Claim the VIPs and return the results. The abort check returns the entries of `refusals`, then ""."""
-        results: list[AssignResult] = []
-        self.assign(
-            vips, Deadline(self.clock, seconds), results.append, lambda: self.refusals.pop(0) if self.refusals else ""
-        )
+        deadline = Deadline(self.clock, seconds)
+        results = list(self.assign(vips, deadline, lambda: self.refusals.pop(0) if self.refusals else ""))
         assert len(results) == len(vips)
         return results
 

@@ -119,7 +119,7 @@ class Simulation(FakeClock):
         _headers: dict[str, str],
         _body: bytes,
         timeout: float,
-        abort_reason: Callable[[], str] | None = None,
+        abort_reason: Callable[[], str] = str,
     ) -> Response:
         """Replacement for `Endpoint.call` that simulates Keystone and Nova."""
         began, (down, up) = self.time, self.split.down[threading.current_thread().name]
@@ -128,7 +128,7 @@ class Simulation(FakeClock):
             self.sleep(min(timeout, up - self.time) if self.split.hang else 0)
             if not self.split.hang or self.time - began >= timeout:
                 raise CloudError(ErrorKind.RETRYABLE, "no answer")
-        if abort_reason and abort_reason():
+        if abort_reason():
             raise CloudError(ErrorKind.FATAL, abort_reason())
         self.sleep(self.chance.uniform(0, 0.7))
         status, body = self._carry_out(method, target)

@@ -50,7 +50,7 @@ class _Driver(Driver):
     def __init__(self, cloud, node, clock):
         self._cloud, self._node, self._clock = cloud, node, clock
 
-    def assign(self, vips, deadline, done, abort_reason):
+    def assign(self, vips, deadline, abort_reason):
         results = {}
 
         def move(vip):
@@ -67,7 +67,7 @@ class _Driver(Driver):
 
         in_parallel(move, vips, deadline)
         for vip in vips:
-            done(results.get(vip.address) or AssignResult(vip, 0.0, 0, "", CloudError(ErrorKind.RETRYABLE, "too late")))
+            yield results.get(vip.address) or AssignResult(vip, 0.0, 0, "", CloudError(ErrorKind.RETRYABLE, "too late"))
 
     def _call(self, seconds, deadline):
         """Let a call's time pass, and return the error of an outage, or None."""
