@@ -65,6 +65,9 @@ class Reader:
             raise self.error(key, f"a whole number from {low} to {high}")
         return value
 
+    def url(self, key: str, scheme: str) -> str:
+        return self.text(key, lambda url: url.startswith(scheme + "://"), f"an {scheme}:// URL")
+
     def optional_text(self, key: str) -> Optional[str]:
         return None if self._data.get(key) is None else self.text(key, bool, "a text or null")
 

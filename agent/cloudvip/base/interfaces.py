@@ -351,8 +351,7 @@ def absent(desired: Sequence[VipInterface], current: KernelState) -> List[str]:
         if not (interface.vips or interface.mtu):
             continue
         if link is None:
-            text = f"no interface has the MAC address {interface.mac} ({interface.address}); is it attached?"
-            problems.append(text)
+            problems.append(f"no interface has the MAC address {interface.mac} ({interface.address}); is it attached?")
         elif not (link.up or interface.mtu):
             problems.append(
                 f"{link.name} is down, and cloudvip does not configure it ({interface.address}); bring it up"

@@ -7,6 +7,7 @@ import math
 from typing import Any, Callable, Dict, FrozenSet, Iterable, List, NamedTuple, Optional, Sequence, Tuple
 
 from cloudvip.base import process
+from cloudvip.base.config import read_optional_text
 from cloudvip.base.model import Cause, Claim, Group, LinkState, Observation, Pending, Presence, Vip, link_fault
 from cloudvip.base.state import State
 from cloudvip.base.uplinks import without_uplink
@@ -359,11 +360,7 @@ def _besides_loopback(interfaces: Sequence[Interface]) -> List[Interface]:
 
 def sysctl(name: str) -> str:
     """Return the value of a sysctl below /proc/sys/net/ipv4, or an empty string if it does not exist."""
-    try:
-        with open(_IPV4 + name, encoding="ascii") as stream:
-            return stream.read().strip()
-    except OSError:
-        return ""
+    return read_optional_text(_IPV4 + name).strip()
 
 
 def swap_dots_and_slashes(path: str) -> str:

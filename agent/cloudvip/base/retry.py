@@ -19,8 +19,7 @@ _MAX_DELAY = 5.0
 _CALLS_PER_SECOND = 10.0
 _MAX_DELAY_FEW_CALLS = 1.0
 # A new policy or object takes seconds to propagate, so "not found" is believed only at the fourth attempt.
-_PERMISSION_ATTEMPTS = 4
-_CONFLICT_ATTEMPTS = 6
+_MOST_ATTEMPTS = {ErrorKind.PERMISSION: 4, ErrorKind.CONFLICT: 6, ErrorKind.AUTH: 1, ErrorKind.FATAL: 1}
 
 
 def in_parallel(work: Callable[[_T], Optional[Iterator[None]]], items: Sequence[_T], deadline: Deadline) -> str:
@@ -74,11 +73,7 @@ def backoff(error: CloudError, attempt: int, calls: int, uniform: Callable[[floa
     calls: how many calls have yet to succeed, including this one.
     uniform: the source of the jitter.
     """
-    if error.kind is ErrorKind.PERMISSION and attempt >= _PERMISSION_ATTEMPTS:
-        return None
-    if error.kind is ErrorKind.CONFLICT and attempt >= _CONFLICT_ATTEMPTS:
-        return None
-    if error.kind in (ErrorKind.AUTH, ErrorKind.FATAL):
+    if error.kind in _MOST_ATTEMPTS and attempt >= _MOST_ATTEMPTS[error.kind]:
         return None
     longest = _MAX_DELAY
     if error.kind is ErrorKind.RETRYABLE:

@@ -9,6 +9,7 @@ import re
 from typing import Dict, Iterable, List, NamedTuple, Tuple
 
 from cloudvip.base import process
+from cloudvip.base.config import read_optional_text, read_text
 
 _SELINUXFS = "/sys/fs/selinux"
 _PROCESS_CONTEXT = "/proc/{}/attr/current"
@@ -31,10 +32,7 @@ class WrongLabel(NamedTuple):
 
 def is_enforcing() -> bool:
     """Return whether SELinux is enabled and enforces its policy."""
-    try:
-        return _read(f"{_SELINUXFS}/enforce") == "1"
-    except OSError:
-        return False
+    return read_optional_text(f"{_SELINUXFS}/enforce").strip() == "1"
 
 
 def type_of(context: str) -> str:
@@ -101,8 +99,7 @@ def relabel_command(labels: Iterable[WrongLabel]) -> str:
 
 
 def _read(path: str) -> str:
-    with open(path, encoding="ascii") as stream:
-        return stream.read().strip("\0\n")
+    return read_text(path).strip("\0\n")
 
 
 def _query(name: str, subject: str, target: str, object_class: str) -> str:

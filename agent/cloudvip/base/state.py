@@ -157,11 +157,9 @@ class State:
         """Write a number in place, into a file that keepalived watches. That needs no free space. Raises OSError."""
         os.makedirs(self._directory, mode=0o700, exist_ok=True)
         descriptor = os.open(os.path.join(self._directory, name + ".json"), os.O_RDWR | os.O_CREAT, 0o600)
-        try:
+        with open(descriptor, "wb", buffering=0) as stream:
             # keepalived reads only the first line, so it never sees the rest of a longer number.
-            os.ftruncate(descriptor, os.write(descriptor, b"%d\n" % number))
-        finally:
-            os.close(descriptor)
+            stream.truncate(os.write(descriptor, b"%d\n" % number))
 
     def update(self, name: str, data: Dict[str, Any]) -> None:
         """Write a state file only if its content changes, and remove it if `data` is empty. Raises OSError."""
@@ -233,11 +231,8 @@ class State:
     def mark_released(self, group: str) -> None:
         """Signal to the process that holds the group's lock that the group was released. Raises OSError."""
         # Lock.released() detects the changed file size. A sparse file needs no free space.
-        descriptor = self._open_lock(group)
-        try:
-            os.ftruncate(descriptor, os.fstat(descriptor).st_size + 1)
-        finally:
-            os.close(descriptor)
+        with open(self._open_lock(group), "wb", buffering=0) as stream:
+            stream.truncate(stream.seek(0, os.SEEK_END) + 1)
 
     def _open_lock(self, group: str) -> int:
         os.makedirs(self._directory, mode=0o700, exist_ok=True)
@@ -318,7 +313,5 @@ class State:
 
     def remove_claim(self, group: str) -> None:
         """Delete a group's claim, and the state that its audits, health checks and monitors stored. Raises OSError."""
-        self.remove(_CLAIMED + group)
-        self.remove(AUDITED + group)
-        self.remove(FAILURES + group)
-        self.remove(LOSSES + group)
+        for prefix in (_CLAIMED, AUDITED, FAILURES, LOSSES):
+            self.remove(prefix + group)

@@ -313,6 +313,11 @@ def _is_untrusted(error: Exception) -> bool:
     return refused and "not yet valid" not in str(error)
 
 
+def quote(text: str) -> str:
+    """Percent-encode text for a URL or a form. Importing urllib would delay a takeover."""
+    return re.sub(r"[^A-Za-z0-9._~-]", lambda match: "".join(f"%{byte:02X}" for byte in match.group().encode()), text)
+
+
 def time_left(end: float) -> float:
     """Return the seconds until the monotonic time `end`. Raises socket.timeout if it has passed."""
     left = end - time.monotonic()

@@ -33,6 +33,10 @@ if TYPE_CHECKING:
 # Timeout of one API call, in seconds: long enough for a slow API, and short enough to leave time for a retry.
 CALL_SECONDS = 8.0
 
+# With these names, a driver need not import the module `findings`, which would delay a takeover.
+Findings = Iterator["Finding"]
+SourceChecks = Iterator[Tuple[Sequence[Vip], "Finding"]]
+
 
 class AssignResult(NamedTuple):
     """The result of assigning one VIP to this node.
@@ -126,7 +130,7 @@ class NodeView:
         """Return the VIPs whose interfaces no check has reported as gone."""
         return [vip for vip in self.vips if vip.interface not in self.detached]
 
-    def report_detached(self, vip: Vip, subject: str, text: str) -> "Iterator[Finding]":
+    def report_detached(self, vip: Vip, subject: str, text: str) -> Findings:
         """Yield the failure for a VIP's interface that is gone, unless an earlier check has reported that."""
         from cloudvip.base.findings import PLAYBOOK, failure
 
@@ -199,12 +203,12 @@ class Driver(abc.ABC):
         """Return the cloud-specific fields of `cloudvip status`, from local data only."""
         return {}
 
-    def examine(self, node: NodeView) -> "Iterator[Finding]":
+    def examine(self, node: NodeView) -> Findings:
         """Yield the findings of the cloud-specific checks of `cloudvip doctor`. Moves no VIP."""
         del node
         return iter(())
 
-    def examine_source_checks(self, node: NodeView) -> "Iterator[Tuple[Sequence[Vip], Finding]]":
+    def examine_source_checks(self, node: NodeView) -> SourceChecks:
         """Yield, for each interface whose source/destination check has to be off, the VIPs that need it and a finding.
 
         The finding is a failure if the check is on. If it is unknown, the finding is a warning, or a failure that names
@@ -240,5 +244,5 @@ class Cloud(NamedTuple):
     fences_without_config: bool = False
     publisher: Optional[Callable[[Mapping[str, Any], State, Clock], Publish]] = None
     topic_advice: str = ""
-    sandboxed_trial: Optional[Callable[[NodeView, Optional[Config], State, Clock], "Iterator[Finding]"]] = None
+    sandboxed_trial: Optional[Callable[[NodeView, Optional[Config], State, Clock], Findings]] = None
     has_dry_run: bool = False

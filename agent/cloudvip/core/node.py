@@ -96,9 +96,9 @@ class LocalNode:
 
     def cloud(self, config: Config) -> "Driver":
         """Create the driver for the configured cloud. Raises ConfigError."""
-        from cloudvip.clouds import connect
+        from cloudvip.clouds import CLOUDS
 
-        return (self._connect or connect)(config, self.state, self.clock)
+        return (self._connect or CLOUDS[config.cloud].driver)(config, self.state, self.clock)
 
     def interfaces(self) -> Optional[List[Interface]]:
         """Return the interfaces, or None after logging why they cannot be read."""

@@ -9,7 +9,6 @@ from cloudvip.base.state import State
 from cloudvip.clouds.driver import Cloud, Driver
 
 if TYPE_CHECKING:
-    from cloudvip.base.log import Log
     from cloudvip.clouds.fencing import FenceDriver
 
 
@@ -19,10 +18,9 @@ def _driver(config: Config, state: State, clock: Clock) -> Driver:
     return AwsDriver(config, state, clock)
 
 
-def _fence_driver(config: Optional[Config], state: State, clock: Clock, log: "Log") -> "FenceDriver":
+def _fence_driver(config: Optional[Config], state: State, clock: Clock, _log: object) -> "FenceDriver":
     from cloudvip.clouds.aws.fencing import AwsFenceDriver
 
-    del log
     if config is None:
         raise ConfigError("fencing in AWS needs the node's configuration")
     return AwsFenceDriver(config, state, clock)

@@ -21,7 +21,7 @@ from cloudvip.base.errors import (
 )
 from cloudvip.base.retry import call_timeout
 from cloudvip.base.state import State
-from cloudvip.base.transport import Endpoint, Response
+from cloudvip.base.transport import Endpoint, Response, quote
 from cloudvip.clouds.aws.credentials import AwsCredential, CredentialCache
 from cloudvip.clouds.driver import CALL_SECONDS
 
@@ -68,13 +68,6 @@ def _digest(data: bytes) -> str:
     return hashlib.sha256(data).hexdigest()
 
 
-def _form(parameters: Mapping[str, str]) -> bytes:
-    def escaped(text: str) -> bytes:
-        return re.sub(rb"[^A-Za-z0-9._~-]", lambda match: b"%%%02X" % ord(match.group()), text.encode())
-
-    return b"&".join(escaped(name) + b"=" + escaped(value) for name, value in parameters.items())
-
-
 def text_of(response: Response, element: str) -> str:
     """Return the text of the first XML element with this name, or "". A regex saves a takeover the parser's import."""
     found = re.search(f"<{element}>([^<]*)<", response.body.decode("utf-8", "replace"), re.IGNORECASE)
@@ -111,12 +104,11 @@ class Ec2Client:
         settings = config.settings
         self.clock, self._state = clock, state
         self.instance_id = settings.text("instance_id", bool, "the ID of this instance")
-        self.metadata_url = settings.text("metadata_url", lambda url: url.startswith("http://"), "an http:// URL")
+        self.metadata_url = settings.url("metadata_url", "http")
         # The instance IDs of the nodes to fence, by node name; empty without fencing.
         self.instances: Dict[str, str] = settings.values().get("instances") or {}
         self.credentials = CredentialCache(self.metadata_url, state, clock)
-        url = settings.text("endpoint", lambda url: url.startswith("https://"), "an https:// URL")
-        self.endpoint = Endpoint(url, settings.optional_text("ca_bundle"), state)
+        self.endpoint = Endpoint(settings.url("endpoint", "https"), settings.optional_text("ca_bundle"), state)
         self.skew = 0.0
         self._region = settings.text("region", bool, "a region")
 
@@ -124,7 +116,8 @@ class Ec2Client:
         self, action: str, parameters: Mapping[str, str], deadline: Deadline, abort_reason: AbortReason = str
     ) -> Response:
         """Call an EC2 action, and retry once if the credentials or the timestamp are rejected. Raises CloudError."""
-        body = _form({"Action": action, "Version": _VERSION, **parameters})
+        form = {"Action": action, "Version": _VERSION, **parameters}
+        body = "&".join(f"{quote(name)}={quote(value)}" for name, value in form.items()).encode()
         credential = self.credentials.get(None)
         response = self._send(action, body, credential, deadline, abort_reason)
         try:

@@ -3,7 +3,7 @@
 
 import collections
 import contextlib
-from typing import TYPE_CHECKING, Any, Dict, Generator, Iterator, List, NamedTuple, Optional, Sequence, Tuple
+from typing import Any, Dict, Generator, Iterator, List, NamedTuple, Optional, Sequence, Tuple
 
 from cloudvip.base.clock import Deadline
 from cloudvip.base.errors import AbortReason, CloudError, ErrorKind
@@ -11,10 +11,16 @@ from cloudvip.base.model import Presence, Vip
 from cloudvip.base.retry import backoff, in_parallel
 from cloudvip.clouds.aws.client import Ec2Client, request_id
 from cloudvip.clouds.aws.parts import ASSIGN, OWNERS, Part, interface_of, is_not_found, missing, parameters, parts_of
-from cloudvip.clouds.driver import AssignResult, Driver, Location, NodeView, gone_location, unknown_location
-
-if TYPE_CHECKING:
-    from cloudvip.base.findings import Finding
+from cloudvip.clouds.driver import (
+    AssignResult,
+    Driver,
+    Findings,
+    Location,
+    NodeView,
+    SourceChecks,
+    gone_location,
+    unknown_location,
+)
 
 # EC2's rate limit for an account is a burst of 50 changes, and then five a second. Leave some for other clients.
 _BURST, _PER_SECOND = 40, 5.0
@@ -176,13 +182,13 @@ class AwsDriver(Ec2Client, Driver):
             **({"fencing": self.instances} if self.instances else {}),
         }
 
-    def examine(self, node: NodeView) -> "Iterator[Finding]":
+    def examine(self, node: NodeView) -> Findings:
         """Try each EC2 call of a takeover without moving anything, and yield doctor's findings."""
         from cloudvip.clouds.aws.examine import examine
 
         return examine(self, node, lambda: self.holders(node.vips, node.at_most(20.0)))
 
-    def examine_source_checks(self, node: NodeView) -> "Iterator[Tuple[Sequence[Vip], Finding]]":
+    def examine_source_checks(self, node: NodeView) -> SourceChecks:
         """Read all interfaces to which routes lead with one DescribeNetworkInterfaces call."""
         from cloudvip.clouds.aws.examine import source_checks
 

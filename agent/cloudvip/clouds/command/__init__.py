@@ -1,15 +1,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Support for any hosting provider whose API moves an address: the user's own script claims and locates each VIP."""
 
-from typing import TYPE_CHECKING, Iterator, Optional
+from typing import Optional
 
 from cloudvip.base.clock import Clock
 from cloudvip.base.config import Config
 from cloudvip.base.state import State
-from cloudvip.clouds.driver import Cloud, Driver, NodeView
-
-if TYPE_CHECKING:
-    from cloudvip.base.findings import Finding
+from cloudvip.clouds.driver import Cloud, Driver, Findings, NodeView
 
 
 def _driver(config: Config, state: State, clock: Clock) -> Driver:
@@ -18,7 +15,7 @@ def _driver(config: Config, state: State, clock: Clock) -> Driver:
     return CommandDriver(config, state, clock)
 
 
-def _trial(node: NodeView, active: Optional[Config], active_state: State, clock: Clock) -> "Iterator[Finding]":
+def _trial(node: NodeView, active: Optional[Config], active_state: State, clock: Clock) -> Findings:
     from cloudvip.clouds.command.trial import ScriptTrial
 
     return ScriptTrial(node, active, active_state, clock).run()

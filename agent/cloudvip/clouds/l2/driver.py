@@ -7,7 +7,7 @@ conflict with a device outside of the cluster is reported, but moves nothing.
 """
 
 import contextlib
-from typing import TYPE_CHECKING, Callable, Collection, Dict, Iterator, List, NamedTuple, Optional, Sequence, Set, Tuple
+from typing import Callable, Collection, Dict, Iterator, List, NamedTuple, Optional, Sequence, Set, Tuple
 
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import Config
@@ -16,11 +16,8 @@ from cloudvip.base.model import Presence, Vip
 from cloudvip.base.netdev import LOOPBACK, Interface, Netdev, NetdevError, find, places
 from cloudvip.base.process import detach
 from cloudvip.base.state import State
-from cloudvip.clouds.driver import AssignResult, Driver, Location, NodeView
+from cloudvip.clouds.driver import AssignResult, Driver, Findings, Location, NodeView
 from cloudvip.clouds.l2.neighbours import AddressProbe, ProbeReplies, announce, find_owners
-
-if TYPE_CHECKING:
-    from cloudvip.base.findings import Finding
 
 # When to repeat an announcement, in seconds after the first one, which a switch or a busy neighbour may miss.
 _REPEAT_OFFSETS = (0.1, 1.0, *range(3, 77, 2))
@@ -161,7 +158,7 @@ class L2Driver(Driver):
             return judged
         return judged._replace(presence=Presence.ELSEWHERE, owner=min(seen.devices, default=None))
 
-    def examine(self, node: NodeView) -> "Iterator[Finding]":
+    def examine(self, node: NodeView) -> Findings:
         """Yield doctor's findings on whether the network lets this node send from the VIPs that it holds."""
         from cloudvip.clouds.l2.examine import examine
 

@@ -2,7 +2,6 @@
 """A minimal OCI API client, and the private IP and IPv6 objects that it reads."""
 
 import json
-import re
 import socket
 from typing import Any, Collection, Dict, List, NamedTuple, Optional
 
@@ -19,7 +18,7 @@ from cloudvip.base.errors import (
 from cloudvip.base.model import Vip
 from cloudvip.base.retry import call_timeout
 from cloudvip.base.state import State
-from cloudvip.base.transport import Endpoint, Response, raise_for_status
+from cloudvip.base.transport import Endpoint, Response, quote, raise_for_status
 from cloudvip.clouds.driver import CALL_SECONDS
 from cloudvip.clouds.oci.settings import read_settings
 from cloudvip.clouds.oci.signing import OciRequest, signed_call
@@ -108,11 +107,6 @@ def missing(vip: Vip, found: Optional[PrivateIp]) -> str:
     return f"{vip.address} is the primary address of {found.vnic_id}" if found.is_primary else ""
 
 
-def quote(text: str) -> str:
-    """Percent-encode text for use in a URL."""
-    return re.sub(r"[^A-Za-z0-9._~-]", lambda match: "".join(f"%{byte:02X}" for byte in match.group().encode()), text)
-
-
 def with_policy_hint(error: CloudError, operation: str) -> CloudError:
     """Add the required policy statement to a permission error. Return other errors unchanged."""
     if error.kind is not ErrorKind.PERMISSION:
@@ -134,15 +128,10 @@ class OciClient:
         self.instances: Dict[str, str] = config.settings.values().get("instances") or {}
         federation = Federation(self.settings, state, clock, lambda: self.call_seconds)
         self.session = TokenCache(federation, state, clock)
-        self._signing_clock = federation.signing_clock
+        self.signing_clock = federation.signing_clock
         self._endpoint = Endpoint(self.settings.endpoint, self.settings.ca_bundle, state)
         self.endpoints = (self._endpoint, federation.endpoint)
         self.clock = clock
-
-    @property
-    def skew(self) -> float:
-        """Seconds that the API's clock is ahead of this node's; 0 for less than a minute."""
-        return self._signing_clock.skew
 
     def accepts(self, credential: OciCredential, vnic_id: str, deadline: Deadline) -> bool:
         """Return whether the API accepts a credential. Only a 401 counts as a rejection; an outage does not."""
@@ -249,6 +238,6 @@ class OciClient:
         with prefixed(operation):
             timeout = call_timeout(self.call_seconds, deadline)
             response = signed_call(
-                self._endpoint, request, credential.key_id, credential.key, self._signing_clock, timeout, abort_reason
+                self._endpoint, request, credential.key_id, credential.key, self.signing_clock, timeout, abort_reason
             )
         return raise_for_status(response, operation)

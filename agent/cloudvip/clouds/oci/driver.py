@@ -6,13 +6,14 @@ IPv6 addresses are a separate object type, with equivalent calls under another p
 
 import collections
 import contextlib
-from typing import TYPE_CHECKING, Any, Callable, Dict, FrozenSet, Generator, Iterator, Optional, Sequence, Tuple
+from typing import Any, Callable, Dict, FrozenSet, Generator, Iterator, Optional, Sequence, Tuple
 
 from cloudvip.base.clock import Deadline
 from cloudvip.base.errors import AbortReason, CloudError, ErrorKind, MissingFieldError
 from cloudvip.base.model import Presence, Vip
 from cloudvip.base.retry import backoff, in_parallel
-from cloudvip.clouds.driver import AssignResult, Driver, Location, NodeView, gone_location
+from cloudvip.base.transport import quote
+from cloudvip.clouds.driver import AssignResult, Driver, Findings, Location, NodeView, SourceChecks, gone_location
 from cloudvip.clouds.oci.client import (
     IpKind,
     OciClient,
@@ -21,14 +22,10 @@ from cloudvip.clouds.oci.client import (
     ids,
     kind_of,
     missing,
-    quote,
     vnic_of,
     with_policy_hint,
 )
 from cloudvip.clouds.oci.token import OciCredential
-
-if TYPE_CHECKING:
-    from cloudvip.base.findings import Finding
 
 # How many times a claim tries to fetch a token when it has none.
 _TOKEN_ATTEMPTS = 2
@@ -61,17 +58,17 @@ class OciDriver(OciClient, Driver):
             "instance_id": self.settings.instance_id,
             "token_age_seconds": None if credential is None else round(now - credential.issued),
             "token_seconds_left": None if credential is None else round(credential.expires - now),
-            "clock_skew_seconds": round(self.skew),
+            "clock_skew_seconds": round(self.signing_clock.skew),
             **({"fencing": self.instances} if self.instances else {}),
         }
 
-    def examine(self, node: NodeView) -> "Iterator[Finding]":
+    def examine(self, node: NodeView) -> Findings:
         """Try each API call of a takeover without moving anything, and yield doctor's findings."""
         from cloudvip.clouds.oci.examine import examine
 
         return examine(self, node)
 
-    def examine_source_checks(self, node: NodeView) -> "Iterator[Tuple[Sequence[Vip], Finding]]":
+    def examine_source_checks(self, node: NodeView) -> SourceChecks:
         """Read each routed VNIC with one GetVnic call."""
         from cloudvip.clouds.oci.examine import source_checks
 

@@ -13,9 +13,9 @@ from cloudvip.base.errors import CloudError, ErrorKind, MissingFieldError, requi
 from cloudvip.base.findings import PLAYBOOK, Finding, Level, failure, ok, warning, without_subject
 from cloudvip.base.model import Presence, Vip
 from cloudvip.base.netdev import find
-from cloudvip.base.transport import Response
+from cloudvip.base.transport import Response, quote
 from cloudvip.clouds.driver import Location, NodeView
-from cloudvip.clouds.oci.client import IpKind, OciClient, ids, kind_of, quote, vnic_of
+from cloudvip.clouds.oci.client import IpKind, OciClient, ids, kind_of, vnic_of
 from cloudvip.clouds.oci.lookup import holders, refresh_token, with_timeout
 from cloudvip.clouds.oci.metadata import OciMetadata
 from cloudvip.clouds.oci.permissions import MOVE, NEEDED, first_vnic_refused, refused, scope
@@ -87,7 +87,7 @@ def examine(client: OciClient, node: NodeView) -> Iterator[Finding]:
 
         yield from examine_fencing(OciInstances(client), client.instances, deadline)
         yield from tie_breaker.examine(client, node.vips, deadline)
-    yield _clock(client.skew)
+    yield _clock(client.signing_clock.skew)
     if node.state.claimed_groups():
         yield from _reboot(client, deadline)
 

@@ -2,20 +2,12 @@
 """A client of OCI's instance metadata service, which also provides the instance's identity certificates."""
 
 import json
-from typing import Any, NamedTuple
+from typing import Any
 
 from cloudvip.base.errors import CloudError, ErrorKind, MissingFieldError
 from cloudvip.base.transport import Endpoint, raise_for_status
 
 _TIMEOUT = 5.0
-
-
-class InstanceIdentity(NamedTuple):
-    """The certificates and the private key that authenticate the instance, in PEM. The key is never written to disk."""
-
-    certificate: str
-    key: str
-    intermediate: str
 
 
 class OciMetadata:
@@ -45,9 +37,3 @@ class OciMetadata:
             return json.loads(self.get(path))
         except ValueError:
             raise MissingFieldError("metadata " + path, "JSON") from None
-
-    def identity(self) -> InstanceIdentity:
-        """Return the instance's certificate, its private key and the intermediate certificate. Raises CloudError."""
-        return InstanceIdentity(
-            self.get("identity/cert.pem"), self.get("identity/key.pem"), self.get("identity/intermediate.pem")
-        )

@@ -6,7 +6,8 @@ from typing import Any, Dict, Optional
 from cloudvip.base.clock import Deadline
 from cloudvip.base.errors import AbortReason, CloudError, ErrorKind, MissingFieldError, required
 from cloudvip.base.findings import Finding
-from cloudvip.clouds.oci.client import OciClient, quote, with_policy_hint
+from cloudvip.base.transport import quote
+from cloudvip.clouds.oci.client import OciClient, with_policy_hint
 from cloudvip.clouds.oci.permissions import refused
 from cloudvip.clouds.power import InstancePower, PowerGoal
 

@@ -24,14 +24,6 @@ def _is_ocid(value: str) -> bool:
     return bool(_OCID.match(value))
 
 
-def _is_https(value: str) -> bool:
-    return value.startswith("https://")
-
-
-def _is_http(value: str) -> bool:
-    return value.startswith("http://")
-
-
 def read_settings(config: Config) -> OciSettings:
     """Validate the OCI settings and the VIPs' OCIDs, and return the settings. Raises ConfigError."""
     for vip in (vip for group in config.groups.values() for vip in group.vips):
@@ -42,8 +34,8 @@ def read_settings(config: Config) -> OciSettings:
     return OciSettings(
         config.settings.text("tenancy_id", _is_ocid, "the OCID of the tenancy"),
         config.settings.text("instance_id", _is_ocid, "the OCID of this instance"),
-        config.settings.text("endpoint", _is_https, "an https:// URL"),
-        config.settings.text("federation_endpoint", _is_https, "an https:// URL"),
+        config.settings.url("endpoint", "https"),
+        config.settings.url("federation_endpoint", "https"),
         config.settings.optional_text("ca_bundle"),
-        config.settings.text("metadata_url", _is_http, "an http:// URL"),
+        config.settings.url("metadata_url", "http"),
     )

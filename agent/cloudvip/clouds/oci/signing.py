@@ -70,10 +70,7 @@ class SigningClock:
         self.skew = skew
         # Caching is best effort.
         with contextlib.suppress(OSError):
-            if skew:
-                self._state.write(_STATE_FILE, {"skew": skew})
-            else:
-                self._state.remove(_STATE_FILE)
+            self._state.update(_STATE_FILE, {"skew": skew} if skew else {})
 
 
 def run_openssl(arguments: List[str], data: bytes = b"", key: str = "") -> bytes:
@@ -201,14 +198,10 @@ def signed_headers(request: OciRequest, key_id: str, key: str, now: float, sign_
         headers["content-type"] = "application/json"
         headers["x-content-sha256"] = base64.b64encode(hashlib.sha256(request.body).digest()).decode("ascii")
         names += ["content-length", "content-type", "x-content-sha256"]
-    values = dict(headers)
-    values["(request-target)"] = f"{request.method.lower()} {request.target}"
+    values = {**headers, "(request-target)": f"{request.method.lower()} {request.target}"}
     text = "\n".join(f"{name}: {values[name]}" for name in names)
-    headers["authorization"] = (
-        'Signature version="1",headers="{}",keyId="{}",algorithm="rsa-sha256",signature="{}"'.format(
-            " ".join(names), key_id, sign(key, text.encode("ascii"))
-        )
-    )
+    template = 'Signature version="1",headers="{}",keyId="{}",algorithm="rsa-sha256",signature="{}"'
+    headers["authorization"] = template.format(" ".join(names), key_id, sign(key, text.encode("ascii")))
     return headers
 
 

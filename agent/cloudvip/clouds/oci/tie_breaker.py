@@ -15,8 +15,9 @@ from cloudvip.base.clock import Deadline
 from cloudvip.base.errors import CloudError, ErrorKind, MissingFieldError, required
 from cloudvip.base.findings import Finding, failure, warning
 from cloudvip.base.model import Vip
+from cloudvip.base.transport import quote
 from cloudvip.clouds.fencing import TieBreaker
-from cloudvip.clouds.oci.client import OciClient, ids, kind_of, quote
+from cloudvip.clouds.oci.client import OciClient, ids, kind_of
 
 TAG = "cloudvip-fencing"
 # Oracle's limit for the free-form tags of a resource.

@@ -4,10 +4,11 @@
 import base64
 import contextlib
 import hashlib
+import itertools
 import json
 import os
 import threading
-from typing import TYPE_CHECKING, Any, Callable, Dict, List, NamedTuple, Optional
+from typing import Any, Callable, Dict, List, NamedTuple, Optional
 
 from cloudvip.base.clock import Clock
 from cloudvip.base.errors import CloudError, ErrorKind, prefixed, required
@@ -15,9 +16,6 @@ from cloudvip.base.state import State
 from cloudvip.base.transport import Endpoint, Response, raise_for_status
 from cloudvip.clouds.oci.settings import OciSettings
 from cloudvip.clouds.oci.signing import OciRequest, SigningClock, run_openssl, signed_call
-
-if TYPE_CHECKING:
-    from cloudvip.clouds.oci.metadata import InstanceIdentity
 
 _TIMEOUT = 10.0
 # A token is replaced when it has fewer seconds left than this.
@@ -45,12 +43,8 @@ class OciCredential(NamedTuple):
 
 def _unarmour(pem: str) -> str:
     """Return the base64 body of the first object in a PEM text, as one line."""
-    lines = []
-    for line in pem.strip().splitlines()[1:]:
-        if line.startswith("-----"):
-            break
-        lines.append(line.strip())
-    return "".join(lines)
+    lines = itertools.takewhile(lambda line: not line.startswith("-----"), pem.strip().splitlines()[1:])
+    return "".join(map(str.strip, lines))
 
 
 def fingerprint(certificate: str, algorithm: str) -> str:
@@ -92,32 +86,32 @@ class Federation:
         # Imported lazily: a takeover with a cached token never needs it.
         from cloudvip.clouds.oci.metadata import OciMetadata
 
-        identity = OciMetadata(self._settings.metadata_url).identity()
+        service = OciMetadata(self._settings.metadata_url)
+        # The instance's own key is never written to disk.
+        certificate, own_key, issuer = (service.get(f"identity/{name}.pem") for name in ("cert", "key", "intermediate"))
         key = run_openssl(["genpkey", "-algorithm", "RSA", "-pkeyopt", "rsa_keygen_bits:2048"]).decode("ascii")
         public = run_openssl(["pkey", "-pubout"], key.encode("ascii")).decode("ascii")
         body = {
-            "certificate": _unarmour(identity.certificate),
+            "certificate": _unarmour(certificate),
             "publicKey": _unarmour(public),
-            "intermediateCertificates": [_unarmour(identity.intermediate)],
+            "intermediateCertificates": [_unarmour(issuer)],
         }
-        now = self._clock.now()
-        response = self._request_token(identity, dict(body, fingerprintAlgorithm="SHA256"), "fed-x509-sha256", "sha256")
+        now, sha256_id = self._clock.now(), "fed-x509-sha256/" + fingerprint(certificate, "sha256")
+        response = self._request_token(dict(body, fingerprintAlgorithm="SHA256"), sha256_id, own_key)
         if response.status in (400, 401):
             # Fall back from SHA-256, which Oracle's Go and Java SDKs use, to SHA-1, which its Python SDK uses.
-            response = self._request_token(identity, body, "fed-x509", "sha1")
+            response = self._request_token(body, "fed-x509/" + fingerprint(certificate, "sha1"), own_key)
         token = required(raise_for_status(response, "federation").json(), "federation", "token")
         # Compute the expiry by the local clock, which may be minutes off, because the cache is checked by that clock.
         return OciCredential(token, key, now, now + lifetime(token))
 
-    def _request_token(
-        self, identity: "InstanceIdentity", body: Dict[str, Any], scheme: str, algorithm: str
-    ) -> Response:
+    def _request_token(self, body: Dict[str, Any], certificate_id: str, key: str) -> Response:
         endpoint = self.endpoint
         request = OciRequest("POST", endpoint.path, endpoint.netloc, json.dumps(body).encode("ascii"))
-        key_id = f"{self._settings.tenancy_id}/{scheme}/{fingerprint(identity.certificate, algorithm)}"
+        key_id = f"{self._settings.tenancy_id}/{certificate_id}"
         timeout = max(_TIMEOUT, self._call_seconds())
         with prefixed("federation"):
-            return signed_call(endpoint, request, key_id, identity.key, self.signing_clock, timeout, sign_host=False)
+            return signed_call(endpoint, request, key_id, key, self.signing_clock, timeout, sign_host=False)
 
 
 class TokenCache:
@@ -134,9 +128,7 @@ class TokenCache:
 
     def cached(self) -> Optional[OciCredential]:
         """Return the cached credential, even if it has expired, or None if there is none."""
-        data = self._state.read(_FILE)
-        if data is None:
-            return None
+        data = self._state.read(_FILE) or {}
         try:
             # If the clock has been set since, the token's times move with it.
             step = round(self._boot_time() - float(data.get("boot_time", self._boot_time())))

@@ -6,8 +6,7 @@ from typing import Any, Mapping
 
 from cloudvip.base.clock import Clock
 from cloudvip.base.state import State
-from cloudvip.base.transport import Endpoint, raise_for_status
-from cloudvip.clouds.oci.client import quote
+from cloudvip.base.transport import Endpoint, quote, raise_for_status
 from cloudvip.clouds.oci.settings import OciSettings
 from cloudvip.clouds.oci.signing import OciRequest, signed_call
 from cloudvip.clouds.oci.token import Federation, TokenCache

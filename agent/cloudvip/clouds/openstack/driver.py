@@ -2,16 +2,13 @@
 """The OpenStack driver. Only the playbook calls the API for VIPs, so a node moves them as in a plain network."""
 
 import os
-from typing import TYPE_CHECKING, Any, Dict, Iterator
+from typing import Any, Dict
 
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import Config, ConfigError
 from cloudvip.base.state import State
-from cloudvip.clouds.driver import NodeView
+from cloudvip.clouds.driver import Findings, NodeView
 from cloudvip.clouds.l2.driver import L2Driver
-
-if TYPE_CHECKING:
-    from cloudvip.base.findings import Finding
 
 # Timeout for all Nova calls of `cloudvip doctor` together.
 _EXAMINE_SECONDS = 30.0
@@ -30,13 +27,13 @@ class OpenStackDriver(L2Driver):
         """Return the servers to fence, for `cloudvip status`."""
         return {"fencing": self._instances} if self._instances else {}
 
-    def examine(self, node: NodeView) -> "Iterator[Finding]":
+    def examine(self, node: NodeView) -> Findings:
         """Yield doctor's findings on the network, and on whether this node could fence the others."""
         yield from super().examine(node)
         if self._instances:
             yield from self._examine_fencing(node)
 
-    def _examine_fencing(self, node: NodeView) -> "Iterator[Finding]":
+    def _examine_fencing(self, node: NodeView) -> Findings:
         from cloudvip.base.findings import PLAYBOOK, failure
         from cloudvip.clouds.fencing import examine_fencing
         from cloudvip.clouds.openstack.nova import FILE, Nova
