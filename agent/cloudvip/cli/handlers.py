@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The handlers of the `cloudvip` commands. Each returns its exit status, and imports its dependencies lazily."""
+"""The handlers of the commands that commands.py describes. Each returns its exit status, and imports lazily."""
 
 import argparse
 import json
@@ -63,7 +63,6 @@ def run_claim(call: Invocation) -> int:
 
 
 def run_release(call: Invocation) -> int:
-    """Release a group by hand, bypassing the engine."""
     group = _begin_manual_move(call)
     if call.mover.lingering.get(group):
         call.output.write(f"{group}: lingers no more\n")
@@ -123,7 +122,6 @@ def run_apply(call: Invocation) -> int:
 
 
 def run_status(call: Invocation) -> int:
-    """Print where each VIP is, and whether this node would take over."""
     from cloudvip.report.status import status_and_verdict
     from cloudvip.report.status_text import table
 
@@ -155,7 +153,6 @@ def run_audit(call: Invocation) -> int:
 
 
 def run_reset_damping(call: Invocation) -> int:
-    """Reset this node's counts of failures, and of its restarts of fenced nodes."""
     from cloudvip.base.systemd import Unit, systemctl
     from cloudvip.core.restart_limit import restarted_nodes
     from cloudvip.core.services import configured_services
@@ -174,7 +171,6 @@ def run_reset_damping(call: Invocation) -> int:
 
 
 def run_history(call: Invocation) -> int:
-    """Add queued events to the history, and print the history unless --keep is given."""
     from cloudvip.report.history import HistoryWriter, history, table
 
     mover, options, output = call.mover, call.options, call.output
@@ -187,7 +183,6 @@ def run_history(call: Invocation) -> int:
 
 
 def run_doctor(call: Invocation) -> int:
-    """Run the diagnostic checks, and print their findings and the verdict."""
     from cloudvip.base.findings import Level
     from cloudvip.report.doctor import doctor
     from cloudvip.report.verdict import NodeVerdict
@@ -213,7 +208,6 @@ def run_doctor(call: Invocation) -> int:
 
 
 def run_interfaces(call: Invocation) -> int:
-    """Report how the interfaces and their source routing differ from the configuration, or repair them."""
     from cloudvip.base.interfaces import (
         InterfaceConfigurator,
         as_command,
@@ -255,7 +249,6 @@ def run_interfaces(call: Invocation) -> int:
 
 
 def run_token(call: Invocation) -> int:
-    """Show the age and the remaining life of the cloud's token, after renewing it for `token refresh`."""
     mover, options, output = call.mover, call.options, call.output
     config = mover.config()
     driver = mover.cloud(config)
@@ -290,7 +283,6 @@ def run_adopt(call: Invocation) -> int:
 
 
 def run_metrics(call: Invocation) -> int:
-    """Print the Prometheus metrics, or write them into node_exporter's textfile directory."""
     from cloudvip.report.metrics import metrics, write
 
     if call.options.textfile is None:
@@ -301,7 +293,6 @@ def run_metrics(call: Invocation) -> int:
 
 
 def run_notify(call: Invocation) -> int:
-    """Send the queued notifications to the hooks listed on stdin, or with --test, a test message."""
     if call.options.test:
         from cloudvip.report.doctor.hooks import send_test
 
@@ -312,7 +303,6 @@ def run_notify(call: Invocation) -> int:
 
 
 def run_trial(call: Invocation) -> int:
-    """Test a staged agent and configuration before they take effect, and print the failures as JSON."""
     from cloudvip.report.trial import trial, trial_in_sandbox
 
     if call.options.in_sandbox:
@@ -324,7 +314,6 @@ def run_trial(call: Invocation) -> int:
 
 
 def run_vrrp(call: Invocation) -> int:
-    """Run the service that follows keepalived's VRRP states, or only write the interface names for keepalived."""
     from cloudvip.engines.keepalived.config import name_interfaces
     from cloudvip.engines.keepalived.consumer import Consumer
 
@@ -336,7 +325,6 @@ def run_vrrp(call: Invocation) -> int:
 
 
 def run_handover(call: Invocation) -> int:
-    """Keep the groups on this node for the given seconds while keepalived stops, for a change of the engine."""
     from cloudvip.engines.keepalived.worker import handover
 
     handover(call.mover, call.options.seconds)
@@ -344,8 +332,40 @@ def run_handover(call: Invocation) -> int:
 
 
 def run_elector(call: Invocation) -> int:
-    """Run the service that claims and releases groups as an external election decides."""
     from cloudvip.engines.external.elector import ElectorService
 
     ElectorService(call.mover).run()
+    return 0
+
+
+def run_health(call: Invocation) -> int:
+    from cloudvip.policy.examiner import write_verdict
+    from cloudvip.policy.health import compare_once, watch, withdraw
+
+    if call.options.verdict:
+        write_verdict(call.mover, call.options.verdict, call.options.readiness)
+    elif call.options.compare:
+        compare_once(call.mover)
+    elif call.options.withdraw:
+        withdraw(call.mover)
+    # `--readiness` without `--verdict` must not start a second service.
+    elif not call.options.readiness:
+        watch(call.mover)
+    return 0
+
+
+def run_router(call: Invocation) -> int:
+    from cloudvip.core.router import kernel, settings, sync, watch
+
+    mover, command = call.mover, call.options.subcommand
+    if command == "watch":
+        watch.watch(mover)
+    if command == "sync":
+        configured = settings.routing_of(mover.config()).sync
+        if configured:
+            sync.serve(mover, configured)
+        call.output.write("the nodes share no connections: see cloudvip_sync_connections\n")
+    else:
+        change = {"apply": kernel.apply, "close": kernel.disable_forwarding, "remove": kernel.remove}[command]
+        call.output.write("".join(f"{line}\n" for line in change(mover)))
     return 0

@@ -18,7 +18,7 @@ from cloudvip import cli
 from cloudvip.base import crash, process
 from cloudvip.base.model import Outcome
 from cloudvip.base.state import State
-from cloudvip.cli import background, commands
+from cloudvip.cli import background, commands, handlers
 from cloudvip.engines.external.elector import _ElectorPoller
 from cloudvip.engines.services import ServiceRunner
 from cloudvip.report.notify import Hook, Notifier
@@ -51,22 +51,21 @@ def journal(monkeypatch, tmp_path):
     return file
 
 
-def required(arguments):
-    return ["1" for name, more in arguments if name[0] != "-" and "nargs" not in more]
-
-
-def command_lines():
-    yield from (["check"], ["check", "--json"])
-    for command in commands.COMMANDS:
-        yield from ([command.name, name, *required(arguments)] for name, _, arguments in command.subcommands)
-        if not command.subcommands:
-            yield [command.name, *required(command.arguments)]
-        if "--json" in dict(command.arguments):
-            yield [command.name, "--json"]
+def command_lines(parser, words=()):
+    actions = vars(parser)["_actions"]
+    below = next((action.choices for action in actions if isinstance(action.choices, dict)), {})
+    for name, command in below.items():
+        yield from command_lines(command, (*words, name))
+    if not below:
+        yield [*words, *("1" for action in actions if not action.option_strings and action.nargs is None)]
+    if any("--json" in action.option_strings for action in actions):
+        yield [*words, "--json"]
 
 
 def crashed(monkeypatch, arguments):
-    monkeypatch.setattr(commands, "COMMANDS", [command._replace(run=bug) for command in commands.COMMANDS])
+    for module in (commands, handlers):
+        for name in [name for name in vars(module) if name.startswith("run_")]:
+            monkeypatch.setattr(module, name, bug)
     monkeypatch.setattr("cloudvip.cli.check.load", bug)
     monkeypatch.setattr("os.geteuid", lambda: 0)
     output, errors = io.StringIO(), io.StringIO()
@@ -74,7 +73,7 @@ def crashed(monkeypatch, arguments):
     return {"rc": status, "stdout": output.getvalue(), "stderr": errors.getvalue()}
 
 
-@pytest.mark.parametrize("arguments", list(command_lines()), ids=" ".join)
+@pytest.mark.parametrize("arguments", list(command_lines(commands.make_parser())), ids=" ".join)
 def test_every_command_reports_an_exception_and_fails(monkeypatch, journal, arguments):
     answer = crashed(monkeypatch, arguments)
 
