@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 from cloudvip.engines.engine import NO_MEMBER, NO_QUORUM, STANDBY, EngineStatus, Obstacle, QuorumStatus
 from cloudvip.report import metrics as module
-from cloudvip.report.metrics import Family, Sample, metrics, render
+from cloudvip.report.metrics import Sample, metrics, render
 
 from tests.unit.agent.conftest import Bench
 from tests.unit.agent.emulated import Node
@@ -174,9 +174,9 @@ def test_metric_names_follow_the_prometheus_conventions(bench: Bench) -> None:
 
 
 def test_label_values_are_escaped() -> None:
-    family = Family("a", "gauge", "A.", [Sample(1, {"name": 'back\\slash "quoted"\nnext'})])
+    sample = Sample("cloudvip_quorum", 1, {"name": 'back\\slash "quoted"\nnext'})
 
-    assert render(iter([family]), {}).splitlines()[-1] == 'a{name="back\\\\slash \\"quoted\\"\\nnext"} 1'
+    assert render([sample], {}).splitlines()[-1] == 'cloudvip_quorum{name="back\\\\slash \\"quoted\\"\\nnext"} 1'
 
 
 def test_textfile_writes_one_world_readable_prom_file(node: Node, tmp_path: Path) -> None:
