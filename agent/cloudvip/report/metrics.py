@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """This node's metrics, in the Prometheus text format.
 
-Metrics are collected every minute, so the cloud checks of the verdict mostly come from doctor/cloud_cache.py.
+Metrics are collected every minute, so the verdict's cloud checks mostly come from the cache of doctor/cloud.py.
 """
 
 import os

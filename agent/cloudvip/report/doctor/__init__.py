@@ -9,29 +9,24 @@ from typing import Callable, Dict, Iterator, List, Optional, Sequence, Tuple
 from cloudvip.base import crash, fapolicyd
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config, ConfigError
-from cloudvip.base.findings import MISSING, PLAYBOOK, Finding, Level, defect, failure, ok, warning
-from cloudvip.base.model import Presence
-from cloudvip.base.netdev import LOOPBACK, name_of, places
+from cloudvip.base.findings import PLAYBOOK, Finding, Level, defect, failure, ok, untested, warning
+from cloudvip.base.netdev import name_of, places
 from cloudvip.clouds.driver import Location
 from cloudvip.core import checks
 from cloudvip.core.linger import permitted, would_answer_arp
+from cloudvip.core.maintenance import LEAVE_COMMAND
 from cloudvip.core.mover import Mover
-from cloudvip.engines.engine import NO_RESOURCE, PERMANENT_KINDS
+from cloudvip.engines.engine import MAINTENANCE, NO_MEMBER, PERMANENT_KINDS, STANDBY
 from cloudvip.engines.registry import ENGINES, engine_status, quorum
 from cloudvip.report.doctor import (
     boot,
     claims,
-    cloud_cache,
-    coverage,
+    cloud,
     declared,
-    devices,
-    elector,
     forwarding,
     generation,
     hooks,
-    limits,
     links,
-    own_address,
     ports,
     prerequisites,
     programs,
@@ -40,26 +35,23 @@ from cloudvip.report.doctor import (
     services,
     source_check,
     staying,
-    vip_ports,
 )
-from cloudvip.report.doctor.maintenance import with_maintenance
-from cloudvip.report.doctor.node import ExaminedNode
+from cloudvip.report.doctor.node import CACHED_SECONDS, ExaminedNode
 from cloudvip.report.verdict import CHECK, ENGINE, NO_ENGINE, UNKNOWN, WOULD_NOT, NodeVerdict
 
-# Timeout, in seconds, for the health checks, and for asking the cloud who has the VIPs.
+# Timeout, in seconds, for the health checks.
 _SECONDS = 20.0
-# Total timeout, in seconds, of the examination for status and metrics. systemd kills the metrics unit after 50 s.
-_CACHED_SECONDS = 40.0
 # Seconds between two rounds of `doctor --wait`.
 _PAUSE = 3.0
 _STARTING = "is it starting? Look again"
-_HOLDER = "holder of "
-_RECREATE = "run the playbook, which creates what is missing; or set the VIP absent"
-_WHERE = "playbooks/status.yml shows which node should have it"
-_OTHER_ADDRESS = "give that device or the VIP another address"
-# Seconds for which an address on the loopback is not reported as stale after its linger has ended: the kernel removes
-# it up to 5 s late, and doctor's list of addresses may be old.
-_KERNEL_LATE = 5.0 + _CACHED_SECONDS
+# The sections for which a step reports passed, failed or untested. The cloud's own section is one of them.
+_EXAMINED = (
+    *("cloud", "groups", "former_groups", "generation", "interfaces", "shared_interfaces", "lingering"),
+    *("router", "routing", "routed_groups", "services", "ocf_services", "fence_agents", "elector", "elector_tls"),
+    *("vrrp", "engine_objects", "peer_traffic", "watches_health", "mtus", "foreign_engine"),
+)
+# The sections that only name or tune something.
+_DESCRIPTIVE = ("version", "format", "cluster", "node", "nodes", "neighbours", "pace", "preferred_nodes", "site")
 
 
 def doctor(mover: Mover, wait: float = 0.0) -> List[Finding]:
@@ -95,16 +87,16 @@ def _examine(mover: Mover, deadline: Deadline) -> List[Finding]:
         node = ExaminedNode(mover, mover.config(), deadline)
     except ConfigError as error:
         return [failure("configuration", str(error), PLAYBOOK)]
-    findings, changed = examine(node).findings, own_address.changed(node)
+    findings, changed = examine(node).findings, links.changed_address(node)
     # On a clone, the other findings compare this machine with the original, and advise becoming like it.
-    return list(own_address.examine(node)) if changed and changed.may_be_clone else findings
+    return list(links.examine_address(node)) if changed and changed.may_be_clone else findings
 
 
 def local_verdict(mover: Mover, config: Config) -> NodeVerdict:
     """Return the verdict of the checks that make no call to the cloud. Raises ConfigError."""
     # The trial of the programs is costly, and finds no failures.
-    skipped = (_cloud, _election, programs.examine)
-    return examine(ExaminedNode(mover, config, Deadline(mover.clock, _CACHED_SECONDS)), skipped)
+    skipped = (cloud.examine, _election, programs.examine)
+    return examine(ExaminedNode(mover, config, Deadline(mover.clock, CACHED_SECONDS)), skipped)
 
 
 def examine(node: ExaminedNode, skipped: Sequence[object] = ()) -> NodeVerdict:
@@ -117,7 +109,30 @@ def examine(node: ExaminedNode, skipped: Sequence[object] = ()) -> NodeVerdict:
             findings.append(failure("configuration", str(error), PLAYBOOK))
         except Exception as error:
             findings.append(failure("program", crash.report(error), crash.REMEDY))
-    return NodeVerdict(with_maintenance(node, findings))
+    return NodeVerdict(_with_maintenance(node, findings))
+
+
+def _with_maintenance(node: ExaminedNode, findings: List[Finding]) -> List[Finding]:
+    """Return the findings, with a maintenance failure in place of the engine's standby if the node is in maintenance.
+
+    Adds a defect if the node still holds a group or is still in service in the engine.
+    """
+    period = node.mover.maintenance.in_force()
+    if not period:
+        return findings
+    remedy = LEAVE_COMMAND + "  # add --force if all other nodes are off"
+    found = [Finding(Level.FAILURE, ENGINE, f"{WOULD_NOT}this node is {period}", remedy, kind=MAINTENANCE)]
+    engine, held = node.engine_status, node.mover.state.claimed_groups()
+    is_withdrawn = any(obstacle.kind in (STANDBY, NO_MEMBER) for obstacle in engine.obstacles)
+    if held or not (is_withdrawn or engine.unknown):
+        text = f"this node still holds {', '.join(held)}" if held else f"{engine.name} has this node in service"
+        found.append(defect("maintenance", "is incomplete: " + text, f"cloudvip maintenance on; or {LEAVE_COMMAND}"))
+    for finding in findings:
+        if finding.kind == NO_MEMBER:
+            found.append(finding._replace(remedy=LEAVE_COMMAND, temporary=False))
+        elif not (finding.kind in (STANDBY, MAINTENANCE) and LEAVE_COMMAND in finding.remedy):
+            found.append(finding)
+    return found
 
 
 def cached_node(mover: Mover, config: Config, locations: Optional[Dict[str, Location]] = None) -> ExaminedNode:
@@ -125,7 +140,7 @@ def cached_node(mover: Mover, config: Config, locations: Optional[Dict[str, Loca
 
     locations: the Location of each VIP by address, if the caller has just fetched them.
     """
-    node = ExaminedNode(mover, config, Deadline(mover.clock, _CACHED_SECONDS))
+    node = ExaminedNode(mover, config, Deadline(mover.clock, CACHED_SECONDS))
     node.uses_cache, node.locations = True, locations or {}
     return node
 
@@ -138,7 +153,7 @@ def _configuration(node: ExaminedNode) -> Iterator[Finding]:
 def _engine(node: ExaminedNode) -> Iterator[Finding]:
     """Check that the engine would let this node take over."""
     found = node.engine_status = engine_status(node.mover, node.config)
-    if own_address.changed(node):
+    if links.changed_address(node):
         # The engine's obstacles follow from the new address, and their remedies would not help.
         return
     if not found.name:
@@ -171,11 +186,6 @@ def _election(node: ExaminedNode) -> Iterator[Finding]:
         yield from engine.examine(node)
 
 
-def _fencing(node: ExaminedNode) -> Iterator[Finding]:
-    if node.config.fence_agents:
-        yield from devices.examine(node)
-
-
 def _checks(node: ExaminedNode) -> Iterator[Finding]:
     try:
         configured = checks.load(node.mover.checks_file)
@@ -191,86 +201,6 @@ def _checks(node: ExaminedNode) -> Iterator[Finding]:
         yield Finding(Level.FAILURE, ENGINE, f"{WOULD_NOT}check {name} fails: {reason}", remedy, True, kind=CHECK)
     if configured and not reasons:
         yield ok("health checks", "all pass")
-
-
-def _cloud(node: ExaminedNode) -> Iterator[Finding]:
-    """Check that the cloud or network would let this node claim the VIPs, and report who has them now."""
-    if not node.uses_cache:
-        findings = _check_cloud(node)
-        if NodeVerdict(findings).failures or node.source_checks:
-            cloud_cache.clear(node)
-        yield from findings
-        return
-    now = _with_unknown_holders(node, list(_holders(node))) if node.locations else []
-    # A fresh failure invalidates the cache. Skip the other cloud checks then, so as not to wait for a second timeout.
-    if NodeVerdict(now).failures:
-        cloud_cache.clear(node)
-    else:
-        yield from cloud_cache.cached(node, _without_holders)
-    yield from now
-
-
-def _without_holders(node: ExaminedNode) -> List[Finding]:
-    """Return the findings that may be cached. The warnings about who holds a VIP may not, because holders change."""
-    return [f for f in _check_cloud(node) if f.level is Level.FAILURE or not f.subject.startswith(_HOLDER)]
-
-
-def _check_cloud(node: ExaminedNode) -> List[Finding]:
-    node.locations = {}
-    findings = [*node.driver.examine(node), *_fencing(node), *_holders(node)]
-    # If the cloud has not answered, do not wait for another timeout.
-    if any(place.presence is not Presence.UNKNOWN or place.refused for place in node.locations.values()):
-        findings += source_check.read(node)
-    return _with_unknown_holders(node, findings)
-
-
-def _with_unknown_holders(node: ExaminedNode, findings: List[Finding]) -> List[Finding]:
-    """Return the findings, plus a failure if they contain none although the location of a VIP is unknown."""
-    # The subnet of a detached interface may have been deleted too.
-    places = filter(None, (node.locations.get(vip.address) for vip in node.attached_vips))
-    unknown = [place for place in places if place.presence is Presence.UNKNOWN]
-    if not unknown or NodeVerdict(findings).failures:
-        return findings
-    subject = "cloud" if node.config.exclusive else "network"
-    remedy = f"cloudvip doctor says more; if a permission or an object is missing, {PLAYBOOK}"
-    return [failure(subject, unknown[0].detail, unknown[0].remedy or remedy, temporary=True), *findings]
-
-
-def _holders(node: ExaminedNode) -> Iterator[Finding]:
-    locations = node.locations = node.locations or node.driver.holders(node.vips, node.at_most(_SECONDS))
-    for name, group in node.config.groups.items():
-        claim = node.mover.state.held(name)
-        claimed = {vip.address for vip in claim.assigned()} if claim else set()
-        for vip in group.vips:
-            holder, subject = locations[vip.address], _HOLDER + vip.address
-            mine = vip.address in claimed
-            if holder.presence is Presence.UNKNOWN:
-                text = f"cannot be read, so any other node or instance may have it: {holder.detail}"
-                yield warning(subject, text, "see the findings above")
-            elif holder.detail:
-                yield Finding(Level.WARNING, subject, holder.detail, holder.remedy or _RECREATE, kind=MISSING)
-            elif holder.rival:
-                # A foreign device answers for the address. If no node has the VIP yet, a claim would create an address
-                # conflict, so that is a failure.
-                finding = warning if mine or holder.owner in node.config.nodes else failure
-                of_node = f"if it lasts, on that node and not here: cloudvip release {name}" if mine else _WHERE
-                yield finding(subject, holder.rival, of_node if holder.contested else _OTHER_ADDRESS)
-            elif claim and not mine and vip.address in claim.pending:
-                # claims.py reports it.
-                continue
-            elif mine is (holder.presence is Presence.HERE):
-                here = "this node" if mine else node.config.node_name(holder.owner)
-                yield ok(subject, here)
-            elif mine:
-                text = f"{node.config.node_name(holder.owner)}, although this node has claimed it"
-                finding = warning if holder.maybe_stale else defect
-                remedy = f"run: cloudvip release {name}" if _is_elsewhere(node, name) else _WHERE
-                yield finding(subject, text, f"wait a minute; if it lasts, {remedy}")
-            elif node.mover.lingering.get(name):
-                yield ok(subject, "this node, where it lingers until another one has claimed it")
-            else:
-                text = "this node, which has not claimed it and does not serve it"
-                yield warning(subject, text, "playbooks/status.yml says whether it is pending on the holder, and why")
 
 
 def _lingering(node: ExaminedNode) -> Iterator[Finding]:
@@ -301,45 +231,13 @@ def _copies(node: ExaminedNode) -> Iterator[Finding]:
         yield warning(name, f"answers ARP for your copy of {copy}, also while another node holds the VIP", remedy)
 
 
-def _is_elsewhere(node: ExaminedNode, group: str) -> bool:
-    """Return whether a release, which concerns the whole group, would take away no VIP that this node serves."""
-    places = (node.locations.get(vip.address) for vip in node.config.groups[group].vips)
-    return all(place and place.presence is Presence.ELSEWHERE and not place.maybe_stale for place in places)
+def _coverage(node: ExaminedNode) -> Iterator[Finding]:
+    """Report the sections of the configuration that no step tests, so that a new feature starts as untested."""
+    for name in sorted(set(node.config.file.names()) - {node.config.cloud, *_EXAMINED, *_DESCRIPTIVE}):
+        yield untested(name, f"nothing tests the setting {name}", "run a drill")
 
 
-def _stale_remedy(node: ExaminedNode, group: str) -> str:
-    # Without a resource of ours, the address belongs to one of the cluster's owner.
-    is_owners = any(each.kind == NO_RESOURCE and group in each.groups for each in node.engine_status.obstacles)
-    if is_owners or node.mover.state.has_claim(group):
-        return PLAYBOOK
-    return f"cloudvip release {group}" if _is_elsewhere(node, group) else f"it may be in use here: {_WHERE}"
-
-
-def _stale(node: ExaminedNode) -> Iterator[Finding]:
-    config, interfaces = node.config, node.interfaces
-    names = sorted({*config.groups, *node.mover.state.claimed_groups()})
-    held = [claim for claim in map(node.mover.state.claim, names) if claim]
-    for claim in held:
-        if claim.group not in config.groups:
-            text = "is claimed by this node, but no longer configured"
-            yield warning("group " + claim.group, text, PLAYBOOK)
-    covered = {vip.address for claim in held for vip in claim.vips}
-    lately = node.mover.clock.monotonic() - _KERNEL_LATE
-    lingering = (node.mover.lingering.get(name, lately) for name in config.groups)
-    on_loopback = {vip.address for linger in lingering if linger for vip in linger.vips}
-    found = False
-    for name, group in config.groups.items():
-        for vip in (vip for vip in group.vips if vip.address not in covered):
-            for interface in dict(places(interfaces, vip)):
-                if interface != LOOPBACK or vip.address not in on_loopback:
-                    text = f"is on {interface}, but no claim of this node covers it"
-                    yield warning("stale " + vip.address, text, _stale_remedy(node, name))
-                    found = True
-    if interfaces and not found:
-        yield ok("addresses", "the interfaces have no unclaimed VIP")
-
-
-_KERNEL = (links.examine, router.examine, router.examine_capacity, forwarding.examine, vip_ports.examine)
+_KERNEL = (links.examine, router.examine, router.examine_capacity, forwarding.examine, ports.examine_clients)
 # The steps that detect VIPs which the node could claim but not serve. They make no call to the cloud.
 SERVING = (*_KERNEL, source_check.examine)
 # The order matters: a step may use results that an earlier one has stored in the ExaminedNode.
@@ -353,21 +251,21 @@ _STEPS: Tuple[Callable[[ExaminedNode], Iterator[Finding]], ...] = (
     declared.examine,
     programs.examine,
     boot.examine,
-    ports.examine,
+    ports.examine_peers,
     router.examine_connections,
     _quorum,
     _checks,
     services.examine,
-    _cloud,
+    cloud.examine,
     source_check.examine,
     staying.examine,
     claims.examine,
-    limits.examine,
+    claims.examine_limits,
     _election,
-    elector.examine,
+    boot.examine_elector,
     _lingering,
     _copies,
-    _stale,
+    cloud.examine_stale,
     hooks.examine,
-    coverage.examine,
+    _coverage,
 )

@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Have systemd compute the boot, and report an ordering cycle, which it would break by dropping a job at random.
+"""Check that a boot would start the cluster, and the external elector without which this node never gets a group.
 
-The journal cannot tell: it loses the boot's first lines, and keeps them after a repair.
+systemd would break an ordering cycle by dropping a job at random, so doctor has it compute the boot. The journal cannot
+tell: it loses the boot's first lines, and keeps them after a repair.
 """
 
 import contextlib
@@ -11,6 +12,7 @@ from typing import Iterator, List, Sequence
 
 from cloudvip.base import process
 from cloudvip.base.findings import PLAYBOOK, Finding, defect, untested
+from cloudvip.base.systemd import systemctl, unit_of_process
 from cloudvip.engines.registry import ENGINES
 from cloudvip.report.doctor.node import ExaminedNode
 
@@ -61,3 +63,16 @@ def _cached_cycles(node: ExaminedNode) -> List[List[str]]:
     with contextlib.suppress(OSError):
         node.mover.state.write(_FILE, {"loaded": loaded, "cycles": found})
     return found
+
+
+def examine_elector(node: ExaminedNode) -> Iterator[Finding]:
+    """Find the unit that listens at the port of the elector's URL, and report it if no boot would start it."""
+    # The status reports a failing ss, and the engine a silent elector.
+    with contextlib.suppress(process.ProcessError):
+        for port in re.findall(r"^\w+://[^/]*:(\d+)(?:/|$)", node.config.elector or ""):
+            shown = process.run(["ss", "-Hltnp", f"sport = :{port}"]).decode("utf-8", "replace")
+            units = set(map(unit_of_process, re.findall(r"pid=(\d+)", shown)))
+            node.elector_unit = unit = units.pop() if len(units) == 1 else ""
+            query = ["show", "--property=UnitFileState,WantedBy,RequiredBy,TriggeredBy", "--value", unit + ".service"]
+            if unit and systemctl(query, _SECONDS).split() == [b"disabled"]:
+                yield defect("elector", f"{unit} would not start after a reboot", f"systemctl enable {unit}")

@@ -1,16 +1,19 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Report the results of this node's real claims, and the VIPs that are pending or that it has lost since."""
+"""Report the results of this node's real claims, its pending and lost VIPs, and the limits that it has reached."""
 
 import time
 from typing import Iterator
 
-from cloudvip.base.findings import FAILED_BEFORE, Finding, Level, defect, ok, untested
+from cloudvip.base.clock import duration
+from cloudvip.base.findings import FAILED_BEFORE, Finding, Level, defect, ok, untested, warning
 from cloudvip.base.model import Cause, Presence
 from cloudvip.base.state import LOSSES
 from cloudvip.clouds import CLOUDS
+from cloudvip.core.audit import given_up
 from cloudvip.core.events import TAKEN
 from cloudvip.core.evidence import TO_CLEAR
 from cloudvip.core.reconcile import describe
+from cloudvip.core.restart_limit import restarted_nodes
 from cloudvip.report.doctor.node import ExaminedNode
 from cloudvip.report.verdict import BROKEN, ENGINE
 
@@ -23,6 +26,7 @@ _REMEDIES = {
     Cause.NEW: _REMOVE,
     Cause.NO_ANSWER: "wait, and move nothing: the holder tries again until the cloud's API answers",
 }
+_RESET = "then, on each node: cloudvip reset-damping"
 
 
 def date_of(at: float) -> str:
@@ -59,3 +63,32 @@ def examine(node: ExaminedNode) -> Iterator[Finding]:
             yield ok(subject, f"has last succeeded here on {date_of(record.tried_at)}")
         elif not CLOUDS[node.config.cloud].has_dry_run:
             yield untested(subject, f"group {name} has never been claimed", "run a drill")
+
+
+def examine_limits(node: ExaminedNode) -> Iterator[Finding]:
+    """Report exhausted retries, the hold-down after a split, and flapping. Must run after the cloud step."""
+    for name, group in node.config.groups.items():
+        subject, reason = "group " + name, given_up(node.mover, name)
+        places = (node.locations.get(vip.address) for vip in group.vips)
+        if reason and not all(place and place.presence is Presence.HERE for place in places):
+            yield defect(subject, reason, f"stop whatever takes the VIPs, and then: cloudvip claim {name}")
+        left = _hold_down(node, name)
+        if left:
+            text = f"was lost to another node in a split, so this node may not claim it for another {duration(left)}"
+            yield warning(subject, text, f"repair the network; or if the other node is off: cloudvip claim {name}")
+        flapping = node.mover.failures(name).flapping()
+        if flapping:
+            remedy = (
+                "repair the service (journalctl -u UNIT) or the check; this warning ends 5 min after the last failure"
+            )
+            yield warning(subject, "is flapping: " + flapping, remedy)
+    for peer in restarted_nodes(node.mover):
+        if peer.refusal():
+            yield warning("fencing of " + peer.node, peer.refusal(), f"start it if it is off, and repair it; {_RESET}")
+
+
+def _hold_down(node: ExaminedNode, group: str) -> float:
+    """Return the seconds that are left of a group's hold-down; 0 unless the engine is still cut off from its peer."""
+    record, engine = node.mover.record(group).read(), node.engine_status
+    is_cut_off = group in engine.master_of or (record.split and engine.unreachable)
+    return record.hold_down(node.mover.clock.monotonic()) if is_cut_off else 0.0

@@ -1,16 +1,16 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Check that each VIP's interface exists, has a carrier and its own address, and a suitable reverse-path filter."""
 
-from typing import Iterator, List
+from typing import Iterator, List, Optional
 
-from cloudvip.base.findings import PLAYBOOK, Finding, failure, ok, warning
+from cloudvip.base.findings import PLAYBOOK, Finding, Level, failure, ok, warning
 from cloudvip.base.interfaces import vip_interfaces
 from cloudvip.base.model import Vip
 from cloudvip.base.netdev import Entry, NetdevError, find, sysctl
 from cloudvip.base.process import TimedOutError
 from cloudvip.base.uplinks import UPLINKS
+from cloudvip.core.address import ADDRESS, LostAddress, lost_address
 from cloudvip.engines.engine import is_active
-from cloudvip.report.doctor import own_address
 from cloudvip.report.doctor.node import ExaminedNode
 from cloudvip.report.doctor.router import probe_failure
 
@@ -23,8 +23,8 @@ def examine(node: ExaminedNode) -> Iterator[Finding]:
         is_slow = isinstance(error.__cause__, TimedOutError)
         yield probe_failure("interfaces", error) if is_slow else failure("interfaces", str(error), "install iproute2")
         return
-    yield from own_address.examine(node)
-    changed = own_address.changed(node)
+    yield from examine_address(node)
+    changed = changed_address(node)
     for vip in node.by_interface.values():
         if changed and changed.old == _own_address(node, vip):
             continue
@@ -81,3 +81,27 @@ def _restore_command(node: ExaminedNode, name: str, own: str) -> str:
     if is_active("systemd-networkd.service"):
         return f"networkctl reconfigure {name}"
     return f"ifdown {name}; ifup {name}"
+
+
+def changed_address(node: ExaminedNode) -> Optional[LostAddress]:
+    """Return the node's old and new address if its own address was replaced, and is not only gone."""
+    lost = lost_address(node.config, node.interfaces)
+    return lost if lost and lost.new else None
+
+
+def examine_address(node: ExaminedNode) -> Iterator[Finding]:
+    """Report a changed node address as a failure. The remedy is to restore it or to update the inventory."""
+    lost = changed_address(node)
+    if lost:
+        remedy = (
+            f"give {lost.interface} the address {lost.old} back, and the node returns by itself; or put {lost.new} "
+            "into the inventory and run site.yml: docs/operations.md, 'Change the address of a node'"
+        )
+        if lost.may_be_clone:
+            # The original may still have the old address.
+            remedy = (
+                f"put {lost.new} into the inventory, as a new node or in place of one that is off, and run site.yml: "
+                f"docs/operations.md, 'Clone a node'. If this is {node.config.node} itself, see 'Change the address "
+                "of a node'"
+            )
+        yield Finding(Level.FAILURE, ADDRESS, f"{lost}, so it does not hear the other nodes", remedy, kind=ADDRESS)

@@ -13,6 +13,9 @@ from cloudvip.core.mover import Mover
 from cloudvip.engines.engine import EngineStatus
 from cloudvip.report.verdict import UNSERVED
 
+# Total timeout, in seconds, of the examination for status and metrics. systemd kills the metrics unit after 50 s.
+CACHED_SECONDS = 40.0
+
 
 class ExaminedNode(NodeView):
     """This node's mover and configuration, and the results that doctor's steps have collected so far.

@@ -379,7 +379,7 @@ def test_doctor_reports_patronis_state_and_the_leader_serves_regardless(scene, m
 def test_doctor_reports_an_elector_whose_unit_would_not_start_at_boot(scene, monkeypatch, shown, count):
     answers = {"ss": b'users:(("patroni",pid=7,fd=5))', "systemctl": shown}
     monkeypatch.setattr("cloudvip.base.process.run", lambda argv, *_, **__: answers.get(argv[0], b""))
-    monkeypatch.setattr("cloudvip.report.doctor.elector.unit_of_process", {"7": "patroni"}.get)
+    monkeypatch.setattr("cloudvip.report.doctor.boot.unit_of_process", {"7": "patroni"}.get)
 
     assert [finding.remedy for finding in doctor(scene.bench.mover)].count("systemctl enable patroni") == count
 

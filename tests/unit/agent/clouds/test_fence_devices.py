@@ -17,7 +17,7 @@ from cloudvip.core.fencing import Fencing
 from cloudvip.core.mover import Mover
 from cloudvip.engines.engine import AgentResource, EngineStatus
 from cloudvip.engines.pacemaker import fence
-from cloudvip.report.doctor import devices
+from cloudvip.report.doctor.cloud import examine_devices
 from cloudvip.report.doctor.node import ExaminedNode
 
 from tests.unit.agent.fakes import FakeClock, FakeLog
@@ -159,11 +159,11 @@ def test_a_broken_fence_device_is_a_failure_only_if_the_takeover_of_a_shared_dis
     node = ExaminedNode(rack.mover, rack.mover.config(), Deadline(rack.clock, 60))
     agents = (AgentResource("disk", "ocf:heartbeat:Filesystem", "n2", "Started"),) if has_disk else ()
     node.engine_status = EngineStatus("pacemaker", unreachable=unheard, agents=agents)
-    assert [finding.level for finding in devices.examine(node, str(rack.file))] == [Level.OK]
+    assert [finding.level for finding in examine_devices(node, str(rack.file))] == [Level.OK]
 
     (rack.sbin / "n2").unlink()
 
-    assert [finding.level for finding in devices.examine(node, str(rack.file))] == [level]
+    assert [finding.level for finding in examine_devices(node, str(rack.file))] == [level]
 
 
 @pytest.mark.parametrize(

@@ -50,7 +50,7 @@ def scripted(tmp_path):
 
 @pytest.fixture
 def bench(bench, monkeypatch):
-    monkeypatch.setattr("cloudvip.report.doctor._check_cloud", lambda _: [])
+    monkeypatch.setattr("cloudvip.report.doctor.cloud._check_cloud", lambda _: [])
     return bench
 
 

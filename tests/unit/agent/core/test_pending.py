@@ -48,7 +48,7 @@ def events(bench):
 def test_the_claim_command_serves_the_rest_and_everybody_learns_which_vip_is_pending_and_why(
     bench, monkeypatch, damage, cause, reason
 ):
-    monkeypatch.setattr("cloudvip.report.doctor.cloud_cache.cached", lambda *_: [])
+    monkeypatch.setattr("cloudvip.report.doctor.cloud._cached", lambda *_: [])
     damage(bench)
 
     code, _, errors = bench.cloudvip("claim", "main")

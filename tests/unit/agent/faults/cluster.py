@@ -69,7 +69,7 @@ class Cluster:
         configs = {node: parse(node.config(), "config.json") for node in self.nodes}
         threading, jitter = SimpleNamespace(Condition=lambda: Condition(simulation)), random.Random(0)
         serving = doctor.links.examine, self.machinery.examine
-        steps = *serving, vars(doctor)["_checks"], vars(doctor)["_cloud"], doctor.claims.examine
+        steps = *serving, vars(doctor)["_checks"], doctor.cloud.examine, doctor.claims.examine
         decoded, read = {}, RecordFile.read
 
         def read_once(file):

@@ -40,7 +40,7 @@ def rules(bench, monkeypatch):
 
     monkeypatch.setattr(process, "run", run)
     monkeypatch.setattr("cloudvip.base.packet_filter._ruleset", list)
-    monkeypatch.setattr("cloudvip.report.doctor._check_cloud", lambda _: [])
+    monkeypatch.setattr("cloudvip.report.doctor.cloud._check_cloud", lambda _: [])
     monkeypatch.setattr("cloudvip.report.sockets.unit_of_process", lambda pid: "web" if pid == "77" else "")
     bench.amend(services={"main": [{"unit": "web", "essential": True}]})
     return lines

@@ -25,7 +25,7 @@ def engine_status(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(os, "geteuid", lambda: 0)
     stand(monkeypatch, EngineStatus("pacemaker"))
     # test_verdict.py tests the cloud's part of the verdict.
-    monkeypatch.setattr("cloudvip.report.doctor.cloud_cache.cached", lambda *_: [])
+    monkeypatch.setattr("cloudvip.report.doctor.cloud._cached", lambda *_: [])
 
 
 def stand(monkeypatch: pytest.MonkeyPatch, engine: EngineStatus) -> None:

@@ -30,7 +30,7 @@ def policy(bench, conf, tmp_path, monkeypatch):
         return ("inactive" if "--value" in argv else shown).encode()
 
     monkeypatch.setattr(process, "run", systemctl)
-    monkeypatch.setattr("cloudvip.report.doctor._check_cloud", lambda _: [])
+    monkeypatch.setattr("cloudvip.report.doctor.cloud._check_cloud", lambda _: [])
     monkeypatch.setattr("cloudvip.report.doctor.service_labels._ETC", str(tmp_path / "etc"))
     bench.amend(services={"main": [{"unit": "web", "essential": True}]}, site={"tests": {"web": "true"}})
     made = SELinux(tmp_path / "selinux", monkeypatch)
