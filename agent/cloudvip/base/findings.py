@@ -53,7 +53,6 @@ def without_subject(subject: str, error: Exception) -> str:
 
 
 def ok(subject: str, text: str) -> Finding:
-    """Return a finding for a check that passed."""
     return Finding(Level.OK, subject, text)
 
 

@@ -55,7 +55,6 @@ class Fitness(NamedTuple):
     last_turn: int = 0
 
     def has(self, *flaws: str) -> bool:
-        """Return whether the node has any of these flaws."""
         return any(flaw in self.flaws for flaw in flaws)
 
     def defects(self) -> Set[str]:
@@ -75,6 +74,5 @@ class Fitness(NamedTuple):
         return self.has(SERVICE_FAILS) and not holder.has(SERVICE_FAILS)
 
     def with_flaw(self, flaw: str, reason: str = "", temporary: bool = True) -> "Fitness":
-        """Return this fitness with a further flaw."""
         flaws, reasons = tuple(sorted({*self.flaws, flaw})), "; ".join(filter(None, (self.reason, reason)))
         return self._replace(flaws=flaws, reason=reasons, temporary=self.temporary and temporary)

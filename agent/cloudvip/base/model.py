@@ -81,7 +81,6 @@ class Vip(NamedTuple):
         return cls(*known, MappingProxyType(cloud), bool(data.get("by_mac", cloud)), primary)
 
     def to_json(self) -> Dict[str, Any]:
-        """Return the flat JSON form that from_json() parses."""
         flat = dict(zip(self._fields[:5], self), **self.cloud)
         if self.primary:
             flat["primary"] = self.primary

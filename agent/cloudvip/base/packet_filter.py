@@ -73,7 +73,6 @@ class Packet(NamedTuple):
 
     @property
     def hook(self) -> str:
-        """The netfilter hook that filters this packet."""
         return "forward" if self.outgoing else "input"
 
     @property

@@ -30,7 +30,6 @@ def _range(text: str) -> int:
 
 
 def union(sets: Iterable[int]) -> int:
-    """Return the ports that are in any of the sets."""
     return functools.reduce(int.__or__, sets, 0)
 
 

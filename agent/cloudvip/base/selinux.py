@@ -31,7 +31,6 @@ class WrongLabel(NamedTuple):
 
 
 def is_enforcing() -> bool:
-    """Return whether SELinux is enabled and enforces its policy."""
     return read_optional_text(f"{_SELINUXFS}/enforce").strip() == "1"
 
 
@@ -90,7 +89,6 @@ def wrong_labels(subject: str, paths: Iterable[str], permission: str = "read") -
 
 
 def relabel_command(labels: Iterable[WrongLabel]) -> str:
-    """Return the command that restores the default labels."""
     import shlex
 
     paths = [each.path for each in labels]

@@ -184,7 +184,6 @@ class State:
         os.replace(source, target)
 
     def subdirectory(self, folder: str) -> "State":
-        """Return a State for the subdirectory `folder`."""
         return State(os.path.join(self._directory, folder))
 
     def names(self) -> List[str]:

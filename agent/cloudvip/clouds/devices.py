@@ -60,7 +60,6 @@ class DevicePower(Power):
         crash.register_secrets(*(secret for device in self.devices.values() for secret in device.secrets))
 
     def state(self, instance_id: str, deadline: Deadline) -> str:
-        """Query the node's fence device, and return ON or OFF."""
         status, output = self._run(instance_id, "status", min(ANSWER_SECONDS, deadline.remaining()))
         if status != 0 and not (status == _IS_OFF and "status: off" in output.lower()):
             raise self._failure(instance_id, status, output)

@@ -4,7 +4,7 @@
 from pathlib import Path
 from typing import Any
 
-from cloudvip.clouds.openstack.fencing import OpenStackFenceDriver
+from cloudvip.clouds.openstack.nova import OpenStackFenceDriver
 from cloudvip.core.fencing import Fencing
 from cloudvip.core.mover import Mover
 

@@ -140,9 +140,8 @@ class Ec2Client:
     ) -> Response:
         headers = signed(self.endpoint.netloc, self._region, body, credential, self.clock.now() + self.skew)
         with prefixed(action):
-            return self.endpoint.call(
-                "POST", "/", headers, body, call_timeout(self.call_seconds, deadline), abort_reason
-            )
+            timeout = call_timeout(self.call_seconds, deadline)
+            return self.endpoint.call("POST", "/", headers, body, timeout, abort_reason)
 
 
 def parsed(response: Response, action: str) -> "Element":

@@ -85,7 +85,6 @@ class CredentialCache:
         return self._clock.now() - at if isinstance(at, float) and self.cached() else None
 
     def is_due(self) -> bool:
-        """Return whether the credentials should be fetched again."""
         age = self.age()
         return age is None or not 0 <= age < _REFRESH_INTERVAL
 

@@ -171,19 +171,16 @@ class AwsDriver(Ec2Client, Driver):
         return self.credentials.cached() != self.credentials.fetch()
 
     def facts(self) -> Dict[str, Any]:
-        """Return the instance ID, the credentials' age and remaining life, and the instances to fence."""
         credential, age = self.credentials.cached(), self.credentials.age()
+        left = None if not credential or age is None else round(credential.expires - self.clock.now())
         return {
             "instance_id": self.instance_id,
             "token_age_seconds": None if age is None else round(age),
-            "token_seconds_left": None
-            if not credential or age is None
-            else round(credential.expires - self.clock.now()),
+            "token_seconds_left": left,
             **({"fencing": self.instances} if self.instances else {}),
         }
 
     def examine(self, node: NodeView) -> Findings:
-        """Try each EC2 call of a takeover without moving anything, and yield doctor's findings."""
         from cloudvip.clouds.aws.examine import examine
 
         return examine(self, node, lambda: self.holders(node.vips, node.at_most(20.0)))

@@ -88,13 +88,10 @@ def _permissions(client: Ec2Client, node: NodeView, deadline: Deadline) -> Itera
         if missing([part]) not in node.locations[vip.address].missing
     }
     for (interface, action, parent_id), part in tried.items():
-        harmless = dict(parameters([part], interface), DryRun="true")
+        dry_run = dict(parameters([part], interface), DryRun="true")
+        harmless = parameters([part._replace(value=_NOWHERE)], interface) if action == ASSIGN else dry_run
         try:
-            client.call(
-                action,
-                parameters([part._replace(value=_NOWHERE)], interface) if action == ASSIGN else harmless,
-                deadline,
-            )
+            client.call(action, harmless, deadline)
         except CloudError as error:
             if is_not_found(error):
                 continue

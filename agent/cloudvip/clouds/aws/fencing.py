@@ -53,7 +53,6 @@ class Ec2Instances(InstancePower):
         return "said to be stopped" if (instance_id, state) == (self._unconfirmed_stop, "stopped") else state
 
     def act(self, instance_id: str, action: str, deadline: Deadline, abort_reason: AbortReason = str) -> str:
-        """Force-stop or start the instance, and return its new state."""
         parameters = {"InstanceId.1": instance_id, **(_HARD_STOP if action == _STOP else {})}
         state = self._call_for_state(action, parameters, "instancesSet/item/currentState/name", deadline, abort_reason)
         if state == "stopped":
@@ -61,20 +60,16 @@ class Ec2Instances(InstancePower):
         return state
 
     def unrecognised(self, state: str) -> str:
-        """Return the response field that `state` came from if EC2's API reference does not list it, or else ""."""
         is_known = state in (*_OFF.done, *_OFF.under_way, *_ON.done, *_ON.under_way)
         return "" if is_known else self._sources.get(state, "")
 
     def check_may_stop(self, instance_id: str, deadline: Deadline) -> None:
-        """Test the permission to stop the instance with a dry run."""
         self._client.call(_STOP, {"InstanceId.1": instance_id, "DryRun": "true", **_HARD_STOP}, deadline)
 
     def check_may_start(self, instance_id: str, deadline: Deadline) -> None:
-        """Test the permission to start the instance with a dry run."""
         self._client.call(_ON.action, {"InstanceId.1": instance_id, "DryRun": "true"}, deadline)
 
     def denial_finding(self, subject: str, error: CloudError) -> Optional[Finding]:
-        """Return a finding if the IAM policy denied the call, or None for other errors, which may be transient."""
         return denial_finding(subject, error) if error.kind is ErrorKind.PERMISSION else None
 
     def _call_for_state(

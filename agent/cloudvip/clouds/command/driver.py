@@ -140,7 +140,6 @@ class CommandDriver(Driver):
         )
 
     def facts(self) -> Dict[str, Any]:
-        """Return the error of the latest claim."""
         return {"failed_claim": self._ledger.failed_claim()}
 
     def examine(self, node: NodeView) -> Iterator[Finding]:

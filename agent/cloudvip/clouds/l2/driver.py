@@ -166,7 +166,6 @@ class L2Driver(Driver):
         yield from examine(node, self.own_address, self._clock.now())
 
     def announce(self, vips: Sequence[Vip], held: Callable[[], Collection[str]], seconds: float) -> None:
-        """Announce the VIPs to the neighbours now, and repeat that in the background for `seconds`."""
         vips = self._with_current_interfaces(vips)
         self._announce_once(vips)
         if seconds:

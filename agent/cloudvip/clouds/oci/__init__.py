@@ -26,9 +26,9 @@ def _fence_driver(config: Optional[Config], state: State, clock: Clock, log: "Lo
 
 
 def _publisher(settings: Mapping[str, Any], state: State, clock: Clock) -> Publish:
-    from cloudvip.clouds.oci.topic import TopicPublisher
+    from cloudvip.clouds.oci.topic import publisher
 
-    return TopicPublisher(settings, state, clock).publish
+    return publisher(settings, state, clock)
 
 
 CLOUD = Cloud(

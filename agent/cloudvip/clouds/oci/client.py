@@ -7,14 +7,7 @@ from typing import Any, Collection, Dict, List, NamedTuple, Optional
 
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import Config
-from cloudvip.base.errors import (
-    AbortReason,
-    CloudError,
-    ErrorKind,
-    MissingFieldError,
-    prefixed,
-    required,
-)
+from cloudvip.base.errors import AbortReason, CloudError, ErrorKind, MissingFieldError, prefixed, required
 from cloudvip.base.model import Vip
 from cloudvip.base.retry import call_timeout
 from cloudvip.base.state import State
@@ -95,7 +88,6 @@ def ids(vip: Vip) -> VipOcids:
 
 
 def kind_of(vip: Vip) -> IpKind:
-    """Return the type of the VIP's OCI object: private IP or IPv6."""
     return _IPV6 if vip.ipv6 else _IPV4
 
 

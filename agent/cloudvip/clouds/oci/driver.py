@@ -39,20 +39,17 @@ class OciDriver(OciClient, Driver):
         return self.session.due()
 
     def renew(self, vips: Sequence[Vip], seconds: float) -> bool:
-        """Fetch a new token, and replace the cached one only if the API accepts it. Raises CloudError."""
         from cloudvip.clouds.oci.lookup import refresh_token
 
         refresh_token(self, vips, seconds)
         return True
 
     def holders(self, vips: Sequence[Vip], seconds: float) -> Dict[str, Location]:
-        """Return each VIP's location and owner by address, listing all subnets in parallel."""
         from cloudvip.clouds.oci.lookup import holders
 
         return holders(self, vips, seconds)
 
     def facts(self) -> Dict[str, Any]:
-        """Return the instance ID, the token's age and remaining life, the clock skew, and the instances to fence."""
         credential, now = self.session.cached(), self.clock.now()
         return {
             "instance_id": self.settings.instance_id,
@@ -63,7 +60,6 @@ class OciDriver(OciClient, Driver):
         }
 
     def examine(self, node: NodeView) -> Findings:
-        """Try each API call of a takeover without moving anything, and yield doctor's findings."""
         from cloudvip.clouds.oci.examine import examine
 
         return examine(self, node)

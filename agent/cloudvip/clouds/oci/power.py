@@ -50,11 +50,9 @@ class OciInstances(InstancePower):
                 raise CloudError(error.kind, f"{error}; {_TAG_DOUBT}") from error
 
     def unrecognised(self, state: str) -> str:
-        """Return the response field that `state` came from if Oracle's API reference does not list it, or else ""."""
         return "" if state in _STATES else "lifecycleState in the response to GetInstance"
 
     def denial_finding(self, subject: str, error: CloudError) -> Optional[Finding]:
-        """Return a finding that names the missing permission if the call was denied, or else None."""
         operation = str(error).partition(":")[0]
         return refused(operation, f"{subject}: {error}") if error.kind is ErrorKind.PERMISSION else None
 

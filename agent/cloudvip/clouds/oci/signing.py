@@ -181,7 +181,6 @@ def _sign(key: str, message: bytes) -> bytes:
 
 
 def http_date(now: float) -> str:
-    """Format seconds since the epoch as an HTTP date."""
     return time.strftime(_DATE, time.gmtime(now))
 
 

@@ -19,7 +19,7 @@ def _driver(config: Config, state: State, clock: Clock) -> Driver:
 
 
 def _fence_driver(config: Optional[Config], state: State, clock: Clock, _log: object) -> "FenceDriver":
-    from cloudvip.clouds.openstack.fencing import OpenStackFenceDriver
+    from cloudvip.clouds.openstack.nova import OpenStackFenceDriver
 
     if config is None:
         raise ConfigError("fencing in OpenStack needs the node's configuration")

@@ -24,7 +24,6 @@ class OpenStackDriver(L2Driver):
         self._instances: Dict[str, str] = settings.get("instances") or {}
 
     def facts(self) -> Dict[str, Any]:
-        """Return the servers to fence, for `cloudvip status`."""
         return {"fencing": self._instances} if self._instances else {}
 
     def examine(self, node: NodeView) -> Findings:

@@ -9,20 +9,14 @@ from typing import Any, Dict, Optional, Set
 
 from cloudvip.base import crash
 from cloudvip.base.clock import Clock, Deadline
-from cloudvip.base.config import Reader, read
-from cloudvip.base.errors import (
-    AbortReason,
-    CloudError,
-    ErrorKind,
-    MissingFieldError,
-    required,
-    with_request_id,
-)
+from cloudvip.base.config import Config, Reader, read
+from cloudvip.base.errors import AbortReason, CloudError, ErrorKind, MissingFieldError, required, with_request_id
 from cloudvip.base.findings import Finding, failure
 from cloudvip.base.retry import call_timeout
 from cloudvip.base.state import State
 from cloudvip.base.transport import Endpoint, Response, raise_for_status
 from cloudvip.clouds.power import InstancePower, PowerGoal
+from cloudvip.clouds.timed_tie_breaker import TimedFenceDriver
 
 # Only root may read this file, because it contains the application credential's secret.
 FILE = "/etc/cloudvip/fencing.json"
@@ -97,7 +91,6 @@ class Nova(InstancePower):
                 raise CloudError(ErrorKind.FATAL, text) from error
 
     def denial_finding(self, subject: str, error: CloudError) -> Optional[Finding]:
-        """Return a finding with a remedy if the call was denied, or None for a transient error or a conflict."""
         if error.kind in (ErrorKind.RETRYABLE, ErrorKind.CONFLICT):
             return None
         if _ACCESS_RULES_HINT in str(error):
@@ -109,7 +102,6 @@ class Nova(InstancePower):
         return failure(subject, str(error), "create the credential again, as docs/fencing.md says; run the playbook")
 
     def advice(self, instance_id: str, state: str) -> str:
-        """Return what the operator can do if Nova cannot stop the server in this state, or else an empty string."""
         confirm = "make sure that the server is off, and then: stonith_admin --confirm NODE"
         if state in _UNSTOPPABLE:
             return f"Nova only stops it after: openstack server {_UNSTOPPABLE[state]} {instance_id}"
@@ -165,6 +157,15 @@ class Nova(InstancePower):
         return endpoint.call(
             method, endpoint.path + target, headers, body, call_timeout(_TIMEOUT, deadline), abort_reason
         )
+
+
+class OpenStackFenceDriver(TimedFenceDriver):
+    """Fences the cluster's nodes through the Nova API."""
+
+    def __init__(self, config: Config, state: State, clock: Clock, file: str = FILE) -> None:
+        nova, nodes = Nova(state, clock, file), config.settings.object("instances")
+        own = nodes.text(config.node, bool, "the ID of this server")
+        super().__init__(nova, own, nodes.values(), config.node, state)
 
 
 def _is_url(value: str) -> bool:
