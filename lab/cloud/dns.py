@@ -8,34 +8,16 @@ import socket
 from collections.abc import Callable
 from typing import cast
 
-from lab.cloud.faults import Fault, Faults
+from dns import exception, message, rcode
+
+from lab.cloud.faults import Faults
 from lab.cloud.names import USER
 
 QUERY = "QUERY"
-_RCODES = {"NXDOMAIN": 3, "REFUSED": 5}
-_SERVFAIL = 2
+_RCODES = {"NXDOMAIN": rcode.NXDOMAIN, "REFUSED": rcode.REFUSED}
 _MAX_MESSAGE = 65535
 _PATIENCE = 10.0
 """Seconds to wait for the real DNS server. Clients time out much earlier."""
-
-
-def question(message: bytes) -> tuple[str, int]:
-    """Return a query's name, without the final dot, and the question's end offset. Raises ValueError, IndexError."""
-    labels, at = [], 12
-    while length := message[at]:
-        if length > 63:
-            raise ValueError("a question's name is not compressed")
-        labels.append(message[at + 1 : at + 1 + length].decode("ascii"))
-        at += 1 + length
-    if len(message) < at + 5:
-        raise ValueError("the question is cut short")
-    return ".".join(labels), at + 5
-
-
-def refusal(query: bytes, end: int, code: str | None) -> bytes:
-    """Build a DNS error response with the rcode `code`, by default SERVFAIL. `end` is the question's end offset."""
-    flags = bytes([0x80 | query[2] & 0x79, 0x80 | _RCODES.get(code or "", _SERVFAIL)])
-    return query[:2] + flags + b"\0\1" + bytes(6) + query[12:end]
 
 
 class Dns(asyncio.DatagramProtocol):
@@ -57,15 +39,19 @@ class Dns(asyncio.DatagramProtocol):
 
     async def _serve(self, query: bytes, client: tuple[str, int]) -> None:
         try:
-            name, end = question(query)
-        except (ValueError, IndexError):
+            response = message.make_response(message.from_wire(query, question_only=True), recursion_available=True)
+            name = response.question[0].name.to_text(omit_final_dot=True)
+        except (exception.DNSException, IndexError):
             return
         wait, fault = self._faults.take("dns", QUERY, name, self._identify(client[0]) or USER)
         if wait > 0:
             await self._faults.sleep(wait)
-        answer = await self._forward(query) if fault is None else _faulty_answer(fault, query, end)
-        if answer:
-            self._transport.sendto(answer, client)
+        if fault is None:
+            if answer := await self._forward(query):
+                self._transport.sendto(answer, client)
+        elif fault.effect == "status":
+            response.set_rcode(_RCODES.get(fault.code or "", rcode.SERVFAIL))
+            self._transport.sendto(response.to_wire(), client)
 
     async def _forward(self, query: bytes) -> bytes | None:
         with self._ask() as server:
@@ -75,10 +61,6 @@ class Dns(asyncio.DatagramProtocol):
                 return await asyncio.wait_for(loop.sock_recv(server, _MAX_MESSAGE), _PATIENCE)
             except OSError:  # includes a timeout, and a server that is down
                 return None
-
-
-def _faulty_answer(fault: Fault, query: bytes, end: int) -> bytes | None:
-    return refusal(query, end, fault.code) if fault.effect == "status" else None
 
 
 async def serve(
