@@ -38,36 +38,30 @@ class RetryPolicy:
         self.sleep = sleep
         self._jitter = jitter
 
-    def _pauses(self) -> Iterator[float]:
-        # Jitter: half of each pause is random, so that controllers that hit a rate limit together do not retry
-        # together.
-        pause = _FIRST_PAUSE
-        while True:
-            yield pause * (0.5 + self._jitter() / 2)
-            pause = min(2 * pause, _LONGEST_PAUSE)
+    def _attempts(self) -> Iterator[None]:
+        """Yield once for each attempt, and sleep in between. Ends if the next attempt would start after the timeout."""
+        deadline, longest = self.clock() + self.timeout, _FIRST_PAUSE
+        yield
+        # Half of each pause is random, so that controllers that hit a rate limit together do not retry together.
+        while (pause := longest * (0.5 + self._jitter() / 2)) + self.clock() <= deadline:
+            self.sleep(pause)
+            longest = min(2 * longest, _LONGEST_PAUSE)
+            yield
 
     def call(self, function: Callable[[], T], should_retry: Callable[[ApiError], bool]) -> T:
         """Call `function`, and retry while `should_retry` accepts its ApiError. Raises the last error on timeout."""
-        deadline = self.clock() + self.timeout
-        pauses = self._pauses()
-        while True:
-            pause = next(pauses)
+        for _attempt in self._attempts():
             try:
                 return function()
             except ApiError as error:
-                if not should_retry(error) or self.clock() + pause > deadline:
+                if not should_retry(error):
                     raise
-            self.sleep(pause)
+                last = error
+        raise last
 
     def poll(self, awaited: str, read: Callable[[], T], done: Callable[[T], bool]) -> T:
         """Poll `read` until `done` accepts its result, and return that result. Raises WaitError at the timeout."""
-        deadline = self.clock() + self.timeout
-        pauses = self._pauses()
-        while True:
-            pause = next(pauses)
-            value = read()
-            if done(value):
+        for _attempt in self._attempts():
+            if done(value := read()):
                 return value
-            if self.clock() + pause > deadline:
-                raise WaitError(awaited, self.timeout)
-            self.sleep(pause)
+        raise WaitError(awaited, self.timeout)
