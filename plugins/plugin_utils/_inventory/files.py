@@ -2,7 +2,8 @@
 # This plugin util is PRIVATE to the collection.
 """Find out why the files of an inventory cannot be used.
 
-Ansible itself only warns about a file that it cannot parse, and then runs the plays with no hosts.
+Ansible only warns about a file of hosts that it cannot parse, and runs the plays with the hosts that it has read so
+far. Its error for a broken file of variables names neither the file nor the line.
 """
 
 from __future__ import annotations
