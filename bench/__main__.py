@@ -6,11 +6,9 @@ from __future__ import annotations
 import enum
 import functools
 import json
-import time
-from collections.abc import Callable
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Annotated, TypeVar
+from typing import Annotated
 
 import typer
 from rich.console import Console
@@ -37,17 +35,7 @@ from bench.rig import CACHE, ROOT, BenchError, Rig, host
 from bench.stats import Measure
 from lab import running
 from lab.control import LabError
-
-T = TypeVar("T")
-_progress = Console(stderr=True, emoji=False, highlight=False)
-
-
-def _step(title: str, work: Callable[[], T]) -> T:
-    began = time.monotonic()
-    with _progress.status(title):
-        result = work()
-    _progress.print(f"  {title} [dim]{time.monotonic() - began:.0f} s[/dim]")
-    return result
+from lab.terminal import stderr, step
 
 
 class Part(enum.StrEnum):
@@ -93,20 +81,20 @@ class Results:
 
 def _measure_mover(results: Results, repetitions: int) -> None:
     rig = Rig()
-    first, again = _step("lab and cluster", rig.build)
+    first, again = step("lab and cluster", rig.build)
     steady = measures.Window(rig)
-    _step("VIPs", rig.prepare)
-    results.versions |= _step("oci-cli, resource-agents", rig.install_baselines)
+    step("VIPs", rig.prepare)
+    results.versions |= step("oci-cli, resource-agents", rig.install_baselines)
     curve = results.curve
-    curve.append(_step("claims at 0 ms", lambda: measures.claims(rig, repetitions, 0)))
-    limited = _step("claims with 1/8 of a core", lambda: measures.limited(rig, repetitions))
-    many = _step("claims of 32 VIPs", lambda: measures.many(rig, repetitions))
-    monitor = _step("monitors", lambda: measures.monitor(rig, repetitions))
-    traffic = _step("calls in steady state", lambda: measures.traffic(rig, steady))
+    curve.append(step("claims at 0 ms", lambda: measures.claims(rig, repetitions, 0)))
+    limited = step("claims with 1/8 of a core", lambda: measures.limited(rig, repetitions))
+    many = step("claims of 32 VIPs", lambda: measures.many(rig, repetitions))
+    monitor = step("monitors", lambda: measures.monitor(rig, repetitions))
+    traffic = step("calls in steady state", lambda: measures.traffic(rig, steady))
     for latency in measures.LATENCIES_MS[1:]:
         work = functools.partial(measures.claims, rig, repetitions, latency)
-        curve.append(_step(f"claims at {latency} ms", work))
-    packages, results.beyond = _step("size and packages", lambda: measures.packages(rig))
+        curve.append(step(f"claims at {latency} ms", work))
+    packages, results.beyond = step("size and packages", lambda: measures.packages(rig))
     results.mover = [
         measures.first_put_measure("start to the first PUT, cached token", curve[0], 1 / 8),
         measures.first_put_measure("the same with 1/8 of a core", limited, 1 / 10),
@@ -117,41 +105,41 @@ def _measure_mover(results: Results, repetitions: int) -> None:
 
 def _measure_failovers(results: Results, repetitions: int) -> None:
     pair = failover.Pair()
-    _step("lab and keepalived with each of the timers", pair.build)
-    results.versions |= _step("oci-cli on both nodes", pair.install)
-    results.failovers = _step("failovers", lambda: failover.failovers(pair, repetitions))
+    step("lab and keepalived with each of the timers", pair.build)
+    results.versions |= step("oci-cli on both nodes", pair.install)
+    results.failovers = step("failovers", lambda: failover.failovers(pair, repetitions))
 
 
 def _measure_plain(results: Results, repetitions: int, cuts: int) -> None:
     pair = plain.Plain()
-    results.plain = _step("monitors", lambda: plain.monitors(pair, repetitions))
-    results.plain += _step("power cuts", lambda: plain.failovers(pair, cuts))
+    results.plain = step("monitors", lambda: plain.monitors(pair, repetitions))
+    results.plain += step("power cuts", lambda: plain.failovers(pair, cuts))
 
 
 def _measure_certainty(results: Results, cuts: int) -> None:
     pairs = certainty.Pairs()
-    _step("clusters with and without a quorum device and fencing", pairs.build)
-    results.certainty = _step("power cuts", lambda: certainty.failovers(pairs, cuts))
+    step("clusters with and without a quorum device and fencing", pairs.build)
+    results.certainty = step("power cuts", lambda: certainty.failovers(pairs, cuts))
 
 
 def _measure_against_release(results: Results, only: Part | None, runs: int, cuts: int) -> None:
-    before = provisioning.Site([], _step(provisioning.BASELINE, provisioning.previous_release))
+    before = provisioning.Site([], step(provisioning.BASELINE, provisioning.previous_release))
     now = provisioning.Site(["--name", "now"], ROOT)
     try:
-        first_runs = _step("first runs", lambda: provisioning.first_runs(before, now))
+        first_runs = step("first runs", lambda: provisioning.first_runs(before, now))
         if only is not Part.DECISION:
-            results.provisioning = first_runs + _step("runs", lambda: provisioning.provisioning(before, now, runs))
+            results.provisioning = first_runs + step("runs", lambda: provisioning.provisioning(before, now, runs))
         if only is not Part.PROVISIONING:
-            results.decision = _step("takeovers", lambda: decision.takeovers(before, now, 10 * cuts))
-            results.decision += _step("power cuts", lambda: decision.failovers(before, now, cuts))
-            results.decision += _step("faults and moves with each engine", lambda: decision.engines(before, now, cuts))
+            results.decision = step("takeovers", lambda: decision.takeovers(before, now, 10 * cuts))
+            results.decision += step("power cuts", lambda: decision.failovers(before, now, cuts))
+            results.decision += step("faults and moves with each engine", lambda: decision.engines(before, now, cuts))
     finally:
         host("lab", "--name", "now", "down")
 
 
 def _measure_clusters(results: Results, number: int) -> None:
-    _step("cluster whose answers are kept", clusters.record)
-    results.clusters = _step(f"runs for 1, {clusters.FEW} and {number} clusters", lambda: clusters.replay(number))
+    step("cluster whose answers are kept", clusters.record)
+    results.clusters = step(f"runs for 1, {clusters.FEW} and {number} clusters", lambda: clusters.replay(number))
 
 
 def main(
@@ -178,17 +166,17 @@ def main(
         if only in (None, Part.FAILOVER):
             _measure_failovers(results, failovers)
         if only in (None, Part.MOVES):
-            results.moves = _step("planned moves", lambda: moves.moves(runs))
+            results.moves = step("planned moves", lambda: moves.moves(runs))
         if only in (None, Part.ROUTERS):
-            results.routers = _step("routers", lambda: routers.routers(runs))
+            results.routers = step("routers", lambda: routers.routers(runs))
         if only in (None, Part.SERVICES):
-            results.services = _step("misbehaving services", lambda: list(services.services(runs)))
+            results.services = step("misbehaving services", lambda: list(services.services(runs)))
         if only in (None, Part.IDLE):
-            results.idle = _step("idle routers", lambda: idle.idle("pacemaker") + idle.idle("keepalived"))
+            results.idle = step("idle routers", lambda: idle.idle("pacemaker") + idle.idle("keepalived"))
         if only in (None, Part.LOAD):
-            results.load = _step("other programs' work", lambda: load.load("pacemaker") + load.load("keepalived"))
+            results.load = step("other programs' work", lambda: load.load("pacemaker") + load.load("keepalived"))
         if only in (None, Part.AWS):
-            results.aws = _step("AWS", lambda: aws.aws(runs))
+            results.aws = step("AWS", lambda: aws.aws(runs))
         if only in (None, Part.PLAIN):
             _measure_plain(results, repetitions, failovers)
         if only in (None, Part.CERTAINTY):
@@ -199,7 +187,7 @@ def main(
             _measure_clusters(results, many)
         host("lab", "down")
     except (BenchError, LabError) as error:
-        _progress.print(f"[red]bench:[/red] {escape(str(error))}", markup=True)
+        stderr.print(f"[red]bench:[/red] {escape(str(error))}", markup=True)
         raise typer.Exit(1) from error
     outages = failover.measures(results.failovers) if results.failovers else []
     others = [results.moves, results.routers, results.services, results.aws, results.plain, results.certainty]
@@ -219,7 +207,7 @@ def main(
         out.print(report.failovers_table(results.failovers))
     for measured in filter(None, others):
         out.print(report.measures_table(measured))
-    _progress.print(str(output), soft_wrap=True)
+    stderr.print(str(output), soft_wrap=True)
     if not data["ok"]:
         raise typer.Exit(1)
 

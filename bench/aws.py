@@ -13,7 +13,7 @@ import botocore.session
 
 from bench.failover import until
 from bench.measures import turns
-from bench.rig import AGENT, CACHE, COMMAND, OCF_ENVIRONMENT, ROOT, Node, Run, host
+from bench.rig import AGENT, CACHE, COMMAND, OCF_ENVIRONMENT, ROOT, Node, Run, host, new_lab
 from bench.stats import Measure, Series
 from lab import paths
 from lab.aws.account import VPC, stable_id
@@ -63,8 +63,7 @@ class Contest:
     """
 
     def __init__(self) -> None:
-        host("lab", "down")
-        host("lab", "up", "--cloud", "aws", "--topology", str(ROOT / "bench/topology_aws.yml"))
+        new_lab("--cloud", "aws", "--topology", str(ROOT / "bench/topology_aws.yml"))
         settings = ("--extra-vars", json.dumps(_settings()))
         host(
             "ansible-playbook",

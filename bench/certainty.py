@@ -9,7 +9,7 @@ from collections.abc import Mapping
 
 from bench.failover import until
 from bench.measures import turns
-from bench.rig import COMMAND, ROOT, Bed, BenchError, host
+from bench.rig import COMMAND, ROOT, Bed, BenchError, new_lab
 from bench.stats import Measure, Series
 from lab import engines
 from lab.probe import NS_PER_MS, Probe, Target, analyse
@@ -28,8 +28,7 @@ class Pairs(Bed):
 
     def build(self) -> None:
         """Reset the lab and build both clusters. Raises BenchError."""
-        host("lab", "down")
-        host("lab", "up", "--topology", str(ROOT / "tests/lab/support/topologies/pairs.yml"))
+        new_lab("--topology", str(ROOT / "tests/lab/support/topologies/pairs.yml"))
         self.play("inventory_certainty")
 
     def cut_power(self, cluster: str) -> float:

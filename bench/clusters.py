@@ -20,7 +20,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from bench import answers
-from bench.rig import CACHE, ROOT, BenchError, host
+from bench.rig import CACHE, ROOT, BenchError, new_lab
 from bench.stats import Measure, Series
 
 sys.path.insert(0, str(ROOT / "collections"))
@@ -177,8 +177,7 @@ def record() -> None:
     variables = _INVENTORY / "group_vars"
     variables.mkdir(parents=True)
     shutil.copy(ROOT / "inventory" / "lab-l2" / "group_vars" / "all.yml", variables)
-    host("lab", "down")
-    host("lab", "up", "--cloud", "none", "--topology", "vrouters")
+    new_lab("--cloud", "none", "--topology", "vrouters")
     # The first playbook run builds the cluster, and the second gathers facts that only exist afterwards. Only the
     # recording of the third run, which changes nothing, is kept.
     for _ in range(3):

@@ -16,6 +16,7 @@ from typing import Any, Protocol
 from bench.measures import turns
 from bench.rig import CLI_ENVIRONMENT, COMMAND, CONFIG, Address, Bed, BenchError, Node, assign_argv
 from bench.stats import Measure, Series
+from lab.clock import poll
 from lab.control import Machine
 from lab.probe import NS_PER_MS, Probe, Sample, Target, analyse
 
@@ -154,11 +155,8 @@ def with_vips(config: str, addresses: Iterable[str]) -> str:
 
 def until(condition: Callable[[], bool], what: str, seconds: float = 60.0) -> None:
     """Wait until `condition` is true. Raises BenchError, which names `what`, after `seconds`."""
-    deadline = time.monotonic() + seconds
-    while not condition():
-        if time.monotonic() >= deadline:
-            raise BenchError(f"{what}: not within {seconds:.0f} s")
-        time.sleep(_POLL_SECONDS)
+    if not poll(condition, seconds, _POLL_SECONDS):
+        raise BenchError(f"{what}: not within {seconds:.0f} s")
 
 
 class Pair(Bed):

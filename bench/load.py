@@ -16,7 +16,7 @@ import yaml
 
 from bench.idle import ENGINE_UNITS
 from bench.provisioning import previous_release
-from bench.rig import CACHE, COMMAND, ROOT, BenchError, host
+from bench.rig import CACHE, COMMAND, ROOT, BenchError, host, new_lab
 from bench.stats import Measure, Series, Unit
 
 T = TypeVar("T")
@@ -123,8 +123,7 @@ def trials(checkout: Path, engine: str) -> dict[str, Trial]:
     hosts = yaml.safe_load((inventory / "hosts.yml").read_text(encoding="utf-8"))
     del hosts["cloudvip"]["children"]["vrouters"]["hosts"]["vr3"]
     (inventory / "hosts.yml").write_text(yaml.safe_dump(hosts), encoding="utf-8")
-    host("lab", "down")
-    host("lab", "up", "--topology", "customers", "--nodes", str(len(_NODES)), "--preinstalled")
+    new_lab("--topology", "customers", "--nodes", str(len(_NODES)), "--preinstalled")
     play = ("ansible-playbook", "site.yml", "-i", str(inventory), "-e", f"cloudvip_engine={engine}")
     host("lab", "run", "--", *play, cwd=checkout, log=CACHE / "playbook.log")
     return {load: _trial(load) for load in _SETTLING}

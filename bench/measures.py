@@ -145,7 +145,7 @@ def monitor(rig: Rig, repetitions: int) -> Measure:
     rig.assign()
     turns(
         repetitions,
-        lambda: ours.append(rig.monitor("many")),
+        lambda: ours.append(rig.node.monitor("many")),
         lambda: theirs.append(rig.ocivip_monitor()),
     )
     rig.release("many")

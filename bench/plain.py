@@ -12,7 +12,7 @@ from collections.abc import Mapping
 
 from bench.failover import until
 from bench.measures import turns
-from bench.rig import AGENT, OCF_ENVIRONMENT, Bed, Node, Run, host
+from bench.rig import OCF_ENVIRONMENT, Bed, Node, Run, host, new_lab
 from bench.stats import Measure, Series
 
 OURS, THEIRS, _ONE_OF_TEN = "10.20.1.50", "10.20.1.60", "10.20.1.101"
@@ -37,18 +37,14 @@ pcs resource create bench ocf:heartbeat:IPaddr2 ip={THEIRS} cidr_netmask=24 op m
 class Plain(Bed):
     """A pair of nodes without a cloud API, for one cluster at a time. The methods raise BenchError."""
 
-    def _reset(self) -> None:
-        host("lab", "down")
-        host("lab", "up", "--cloud", "none", "--preinstalled")
-
     def build(self, *options: str) -> None:
         """Build cloudvip's cluster on fresh nodes. Without options for the playbook, it has groups of 1 and 10 VIPs."""
-        self._reset()
+        new_lab("--cloud", "none", "--preinstalled")
         self.play("inventory_plain", *options)
 
     def build_plain(self) -> None:
         """Build a cluster with pcs on fresh nodes, as the tutorials do. It has nothing of cloudvip."""
-        self._reset()
+        new_lab("--cloud", "none", "--preinstalled")
         for node in _NODES:
             # Debian's package comes with a cluster of one node, to which pcs would send the credentials.
             Node(node).sh("pcs cluster destroy && echo hacluster:bench | chpasswd && systemctl enable --now pcsd")
@@ -97,12 +93,6 @@ def failovers(plain: Plain, repetitions: int) -> list[Measure]:
     ]
 
 
-def _monitor(node: Node, group: str) -> Run:
-    recurring = {"OCF_CHECK_LEVEL": "0", "OCF_RESKEY_CRM_meta_interval": "5000"}
-    environment = {"OCF_RESKEY_group": group, "OCF_RESKEY_CRM_meta_timeout": "20000", **recurring}
-    return node.time([AGENT, "monitor"], {**OCF_ENVIRONMENT, **environment})
-
-
 def _ipaddr2(node: Node, action: str) -> Run:
     resource = {"OCF_RESOURCE_INSTANCE": "bench", "OCF_RESOURCE_TYPE": "IPaddr2", "OCF_RESOURCE_PROVIDER": "heartbeat"}
     options = {"OCF_RESKEY_ip": THEIRS, "OCF_RESKEY_cidr_netmask": "24", "OCF_RESKEY_CRM_meta_interval": "10000"}
@@ -117,8 +107,8 @@ def monitors(plain: Plain, repetitions: int) -> list[Measure]:
     _ipaddr2(of_one, "start")
     turns(
         repetitions,
-        lambda: found["main"].append(_monitor(of_one, "main").cpu * 1000),
-        lambda: found["ten"].append(_monitor(of_ten, "ten").cpu * 1000),
+        lambda: found["main"].append(of_one.monitor("main").cpu * 1000),
+        lambda: found["ten"].append(of_ten.monitor("ten").cpu * 1000),
         lambda: found["IPaddr2"].append(_ipaddr2(of_one, "monitor").cpu * 1000),
     )
     _ipaddr2(of_one, "stop")

@@ -8,12 +8,12 @@ import platform
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from rich import box
-from rich.table import Table
+from rich.table import Column, Table
 
 from bench.failover import TUTORIAL, Failovers
 from bench.measures import Claims
 from bench.stats import Measure, Series, fraction
+from lab import terminal
 
 
 def _figures(series: Series) -> str:
@@ -34,11 +34,7 @@ def measures_table(measures: Sequence[Measure]) -> Table:
     """Return a table of all measurements: cloudvip's value, the compared tool's, their ratio, and its limit."""
     runs = " or ".join(map(str, sorted({len(each.ours.values) for each in measures} - {1})))
     title = f"median / p95 of {runs} runs each, taken in turns" if runs else None
-    table = Table(title=title, title_justify="left", box=box.SIMPLE_HEAD, pad_edge=False, padding=(0, 1, 0, 0))
-    table.add_column("measure")
-    for heading in ("cloudvip", "baseline", "ratio", "budget"):
-        table.add_column(heading, justify="right", no_wrap=True)
-    table.add_column("")
+    table = terminal.table("measure", *terminal.figures("cloudvip", "baseline", "ratio", "budget"), "", title=title)
     for each in measures:
         ratio = fraction(each.value) if each.theirs else ""
         table.add_row(
@@ -51,9 +47,7 @@ def measures_table(measures: Sequence[Measure]) -> Table:
 def curve_table(curve: Sequence[Claims]) -> Table:
     """Return a table of the time to move one VIP to a node, for each simulated latency of the cloud's API."""
     title = "claim of 1 VIP, start to done, by the time an API call takes"
-    table = Table(title=title, title_justify="left", box=box.SIMPLE_HEAD, pad_edge=False, padding=(0, 1, 0, 0))
-    for heading in ("API latency", "cloudvip", "oci CLI", "ratio"):
-        table.add_column(heading, justify="right", no_wrap=True)
+    table = terminal.table(*terminal.figures("API latency", "cloudvip", "oci CLI", "ratio"), title=title)
     for each in curve:
         ratio = fraction(each.ours.median / each.theirs.median)
         table.add_row(f"{each.latency_ms} ms", _figures(each.ours), _figures(each.theirs), ratio)
@@ -63,11 +57,8 @@ def curve_table(curve: Sequence[Claims]) -> Table:
 def failovers_table(found: Sequence[Failovers]) -> Table:
     """Return a table of the shortest and longest VIP outage per failover, by keepalived set-up and VIP count."""
     title = f"outages: median / largest of {len(found[0].outages)} failovers each, in turns"
-    table = Table(title=title, title_justify="left", box=box.SIMPLE_HEAD, pad_edge=False, padding=(0, 1, 0, 0))
-    table.add_column("VIPs", justify="right")
-    table.add_column("keepalived")
-    for heading in ("first VIP", "ratio", "last VIP", "ratio"):
-        table.add_column(heading, justify="right", no_wrap=True)
+    outages = terminal.figures("first VIP", "ratio", "last VIP", "ratio")
+    table = terminal.table(Column("VIPs", justify="right"), "keepalived", *outages, title=title)
     theirs = {each.vips: each for each in found if each.contender == TUTORIAL}
     for each in sorted(found, key=lambda f: f.vips):
         row = [str(each.vips), each.contender]

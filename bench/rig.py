@@ -99,6 +99,12 @@ def host(*argv: str, cwd: Path = ROOT, log: Path | None = None) -> str:
     return done.stdout
 
 
+def new_lab(*options: str) -> None:
+    """Replace the lab by a new one, with these options of `lab up`. Raises BenchError."""
+    host("lab", "down")
+    host("lab", "up", *options)
+
+
 class Node:
     """Runs programs on a node with nsenter, so that podman adds no overhead to the timings."""
 
@@ -138,6 +144,12 @@ class Node:
         if run.status != 0:
             raise BenchError(f"{self.name}: {' '.join(argv)}: status {run.status}\n{run.output[-3000:]}")
         return run
+
+    def monitor(self, group: str) -> Run:
+        """Time the monitor of cloudvip's resource agent at check level 0, without cloud calls. Raises BenchError."""
+        interval = {"OCF_CHECK_LEVEL": "0", "OCF_RESKEY_CRM_meta_interval": "5000"}
+        environment = {**OCF_ENVIRONMENT, "OCF_RESKEY_group": group, "OCF_RESKEY_CRM_meta_timeout": "20000", **interval}
+        return self.time([AGENT, "monitor"], environment)
 
     def trace(self, argv: Sequence[str], environment: Mapping[str, str]) -> list[str]:
         """Run a Python program, and list the modules, libraries and programs that it uses. Raises BenchError."""
@@ -192,8 +204,7 @@ class Bed:
 
     def fresh(self) -> None:
         """Start the benchmark's lab anew, so that its nodes are freshly installed machines. Raises BenchError."""
-        host("lab", "down")
-        host("lab", "up", "--topology", str(ROOT / "bench" / "topology.yml"))
+        new_lab("--topology", str(ROOT / "bench" / "topology.yml"))
         self._network = admin.client(oci.core.VirtualNetworkClient)
 
     def play(self, inventory: str, *options: str) -> float:
@@ -305,15 +316,6 @@ class Rig(Bed):
         """
         environment = {**OCF_ENVIRONMENT, "OCF_RESKEY_group": group, "OCF_RESKEY_CRM_meta_timeout": "60000"}
         return self.node.time([AGENT, "start"], environment, cgroup)
-
-    def monitor(self, group: str) -> Run:
-        """Time the monitor action of cloudvip's resource agent at check level 0, without cloud calls.
-
-        Raises BenchError.
-        """
-        interval = {"OCF_CHECK_LEVEL": "0", "OCF_RESKEY_CRM_meta_interval": "5000"}
-        environment = {**OCF_ENVIRONMENT, "OCF_RESKEY_group": group, "OCF_RESKEY_CRM_meta_timeout": "20000", **interval}
-        return self.node.time([AGENT, "monitor"], environment)
 
     def assign(self, cgroup: int = -1) -> Run:
         """Time moving one VIP to the node with Oracle's CLI, as shell-script resource agents do."""

@@ -14,7 +14,7 @@ import yaml
 
 from bench.failover import until
 from bench.measures import turns
-from bench.rig import CACHE, COMMAND, ROOT, BenchError, Node, host
+from bench.rig import CACHE, COMMAND, ROOT, BenchError, Node, host, new_lab
 from bench.stats import Measure, Series
 from lab.connections import held
 from lab.control import Control
@@ -39,8 +39,7 @@ class Routers:
         (_INVENTORY / "hosts.yml").write_text(yaml.safe_dump(hosts), encoding="utf-8")
         self._file = _INVENTORY / "group_vars" / "vrouters.yml"
         self._settings = {**yaml.safe_load(self._file.read_text(encoding="utf-8")), "cloudvip_engine": engine}
-        host("lab", "down")
-        host("lab", "up", "--topology", "customers", "--nodes", str(len(NODES)))
+        new_lab("--topology", "customers", "--nodes", str(len(NODES)))
         self.control = Control()
         self.play("site.yml", 1)
 

@@ -15,7 +15,7 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import NamedTuple
 
 from bench.failover import until
-from bench.rig import COMMAND, ROOT, Bed, Node, host
+from bench.rig import COMMAND, ROOT, Bed, Node, new_lab
 from bench.stats import Measure, Series
 from lab import app, paths
 from lab.fabric import ns
@@ -127,8 +127,7 @@ def services(count: int) -> Iterator[Measure]:
     Each fault is injected `count` times, at evenly spaced points of Pacemaker's monitor interval.
     """
     contenders = (_CONTROL, *_OURS)
-    host("lab", "down")
-    host("lab", "up", "--cloud", "none", "--preinstalled", "--topology", str(ROOT / "bench/topology_services.yml"))
+    new_lab("--cloud", "none", "--preinstalled", "--topology", str(ROOT / "bench/topology_services.yml"))
     nodes = [Node(name) for each in contenders for name in each.nodes]
     for node in nodes:
         node.sh(app.INSTALL)

@@ -7,7 +7,6 @@ import functools
 import itertools
 import json
 import os
-import select
 import socket
 import subprocess
 import sys
@@ -23,13 +22,14 @@ from rich.table import Table
 from typer.core import TyperGroup
 
 from lab import cli_campaign, cli_cloud, cli_drill, cli_sweep, host, network, paths, running, saved, topology
+from lab.clock import poll
 from lab.cloud import pki
 from lab.control import Act, Control, FloatingIp, LabError, Status, parse_status
 from lab.nodes import image, podman
 from lab.openstack.installation import OpenStackError
 from lab.saved_formats import FORMAT
+from lab.terminal import stderr, step
 
-_console = Console(stderr=True, emoji=False)
 _BOOT_SECONDS = 60.0
 # Startup timeout with OpenStack, where Keystone and Neutron must start and create the topology's objects first.
 _OPENSTACK_SECONDS = 180.0
@@ -52,7 +52,7 @@ class _Lab(TyperGroup):
         try:
             return super().invoke(ctx)
         except (host.HostError, topology.TopologyError, LabError, OpenStackError) as error:
-            _console.print(f"[red]lab:[/red] {escape(str(error))}", highlight=False)
+            stderr.print(f"[red]lab:[/red] {escape(str(error))}", highlight=False)
             raise typer.Exit(1) from error
 
 
@@ -89,13 +89,6 @@ def choose(
     network.go(name, make=context.invoked_subcommand in ("up", "restore"))
 
 
-def _step(title: str, work: Callable[[], object]) -> None:
-    began = time.monotonic()
-    with _console.status(title):
-        work()
-    _console.print(f"  {title} [dim]{time.monotonic() - began:.1f} s[/dim]", highlight=False)
-
-
 def _start_daemon(shape: str, nodes: int, node_image: str, cloud: Cloud) -> None:
     _run_daemon(("--topology", shape, "--nodes", str(nodes)), node_image, cloud)
 
@@ -120,12 +113,9 @@ def _ready(daemon: subprocess.Popen[bytes]) -> bool:
 
 
 def _until(condition: Callable[[], bool], what: str, seconds: float = _BOOT_SECONDS) -> None:
-    deadline = time.monotonic() + seconds
-    while not condition():
-        if time.monotonic() > deadline:
-            text = f"{what} was not ready within {seconds:.0f} s: {host.logged_errors()}"
-            raise host.HostError(f"{text}\nMore is in {paths.LOG_FILE}")
-        select.select([], [], [], 0.05)
+    if not poll(condition, seconds, 0.05):
+        text = f"{what} was not ready within {seconds:.0f} s: {host.logged_errors()}"
+        raise host.HostError(f"{text}\nMore is in {paths.LOG_FILE}")
 
 
 def _answers_ssh(address: str) -> bool:
@@ -158,7 +148,7 @@ def _ensure_image(name: str, title: str, build: Callable[[], None]) -> None:
         if not image.exists(name):
             if reason := podman.obstacle():
                 raise LabError(reason)
-            _step(f"{title} (once)", build)
+            step(f"{title} (once)", build)
 
 
 def _is_up(wanted: topology.Topology, node_image: str, cloud: str) -> bool:
@@ -180,8 +170,8 @@ def _need_root() -> None:
 
 def _power_on(nodes: Sequence[str]) -> None:
     for node in nodes:
-        _step(f"power on {node}", functools.partial(Control().nemesis, "start", node))
-    _step("SSH", lambda: _wait_for_ssh(Control().status(), nodes))
+        step(f"power on {node}", functools.partial(Control().nemesis, "start", node))
+    step("SSH", lambda: _wait_for_ssh(Control().status(), nodes))
 
 
 @app.command()
@@ -240,25 +230,25 @@ def up(
     if _is_up(wanted, name, cloud):
         if off := [node["name"] for node in Control().raw_status()["nodes"] if node["state"] != "RUNNING"]:
             _power_on(off)
-        _console.print(f"lab {wanted.name} is up")
+        stderr.print(f"lab {wanted.name} is up")
         return
     running.refuse_to_replace(", and `lab --name b up …` starts a second one beside it")
-    _step("clean the host", host.tear_down)
+    step("clean the host", host.tear_down)
     _ensure_image(plain, f"build the node image of {source}", lambda: image.build(source, plain, keys.ca_file))
     if preinstalled:
         _ensure_image(name, "install the cluster's packages in the image", lambda: image.build_preinstalled(plain))
     if cloud == "openstack":
-        _step("Keystone and Neutron", _install_openstack)
-    _step("network", lambda: host.set_up(wanted, cloud))
+        step("Keystone and Neutron", _install_openstack)
+    step("network", lambda: host.set_up(wanted, cloud))
     # The daemon has another working directory, so it needs an absolute path.
     file = shape if shape in topology.names() else str(Path(shape).resolve())
     count = len(wanted.nodes)
-    _step(
+    step(
         f"{count} nodes" if cloud == "none" else f"cloud and {count} nodes",
         lambda: _start_daemon(file, count, name, cloud),
     )
-    _step("SSH", lambda: _wait_for_ssh(Control().status()))
-    _console.print(f"lab {wanted.name} is up: {', '.join(n.name for n in wanted.nodes) or 'no nodes'}")
+    step("SSH", lambda: _wait_for_ssh(Control().status()))
+    stderr.print(f"lab {wanted.name} is up: {', '.join(n.name for n in wanted.nodes) or 'no nodes'}")
 
 
 @app.command()
@@ -267,9 +257,9 @@ def down(
 ) -> None:
     """Remove the lab's containers, namespaces, links, rules and processes. Images, keys and saved labs stay."""
     _need_root()
-    _step("clean the host", host.tear_down)
+    step("clean the host", host.tear_down)
     if images:
-        _step("drop the images", image.remove_all)
+        step("drop the images", image.remove_all)
 
 
 @app.command()
@@ -312,7 +302,7 @@ def power(
         return
     act: Act = "stop" if action == "off" else "kill"
     for name in names:
-        _step(f"power {action} {name}", functools.partial(control.nemesis, act, name))
+        step(f"power {action} {name}", functools.partial(control.nemesis, act, name))
 
 
 @app.command(name="exec", context_settings={"allow_extra_args": True, "ignore_unknown_options": True})
@@ -354,8 +344,8 @@ def reset(
 ) -> None:
     """Reset every node to a freshly installed machine."""
     control = Control()
-    _step("reset", lambda: control.reset(fresh_cloud=not keep_cloud))
-    _step("SSH", lambda: _wait_for_ssh(control.status()))
+    step("reset", lambda: control.reset(fresh_cloud=not keep_cloud))
+    step("SSH", lambda: _wait_for_ssh(control.status()))
 
 
 @app.command()
@@ -365,7 +355,7 @@ def save(name: str) -> None:
     saved.check_free(name)
     if Control().raw_status().get("saved_format") != FORMAT:
         raise LabError("this lab was started by another version, and cannot be saved: run `lab down` and `lab up`")
-    _step(f"save {name}", lambda: Control().save(name))
+    step(f"save {name}", lambda: Control().save(name))
 
 
 def _restores_in_place(shape: topology.Topology, manifest: saved.Manifest) -> bool:
@@ -383,16 +373,16 @@ def restore(name: str) -> None:
     with saved.in_use(name) as manifest:
         shape, _ = saved.content(name)
         if _restores_in_place(shape, manifest):
-            _step(f"restore {name}", lambda: Control().restore(name))
+            step(f"restore {name}", lambda: Control().restore(name))
         else:
-            _step("clean the host", host.tear_down)
+            step("clean the host", host.tear_down)
             if manifest.cloud == "openstack":
-                _step("Keystone and Neutron", _install_openstack)
-            _step("network", lambda: host.set_up(shape, manifest.cloud))
-            _step(f"restore {name}", lambda: _run_daemon(("--saved", name), manifest.image, manifest.cloud))
+                step("Keystone and Neutron", _install_openstack)
+            step("network", lambda: host.set_up(shape, manifest.cloud))
+            step(f"restore {name}", lambda: _run_daemon(("--saved", name), manifest.image, manifest.cloud))
     if powered := [node for node, state in manifest.nodes.items() if state == "RUNNING"]:
-        _step("SSH", lambda: _wait_for_ssh(Control().status(), powered))
-    _console.print(f"lab {shape.name} is up: {_nodes(manifest) or 'no nodes'}", highlight=False)
+        step("SSH", lambda: _wait_for_ssh(Control().status(), powered))
+    stderr.print(f"lab {shape.name} is up: {_nodes(manifest) or 'no nodes'}", highlight=False)
 
 
 def _nodes(manifest: saved.Manifest) -> str:
@@ -423,7 +413,7 @@ def forget(names: Annotated[list[str], typer.Argument(metavar="NAME...")]) -> No
     """Delete saved labs. Labs that were restored from them keep running."""
     _need_root()
     for name in names:
-        _step(f"forget {name}", functools.partial(saved.delete, name))
+        step(f"forget {name}", functools.partial(saved.delete, name))
 
 
 if __name__ == "__main__":

@@ -24,8 +24,7 @@ from lab.campaign.rounds import Outcome
 from lab.cli_drill import ReportFile, parse_seconds
 from lab.control import Control
 from lab.playbooks import Playbooks
-
-_stderr = Console(stderr=True, emoji=False, highlight=False)
+from lab.terminal import stderr
 
 
 def register(app: typer.Typer) -> None:
@@ -73,7 +72,7 @@ def campaign(
         _play_history(seed, numbers, engine, cloud or "oci", evidence, seconds, keep_going=keep_going, as_json=as_json)
         return
     replay = f"lab campaign --seed {seed}{play and f' --play {shlex.quote(play)}'}"
-    _stderr.print(f"seed {seed}: `{replay} --first {first} --count {count}` replays it")
+    stderr.print(f"seed {seed}: `{replay} --first {first} --count {count}` replays it")
     outcomes: list[Outcome] = []
     drawn: list[page.Failover] | None = [] if report_file else None
     with Control() as control:
@@ -88,14 +87,14 @@ def campaign(
             _print(outcome, numbers[-1], as_json)
     well = [o.well_after for o in outcomes if o.well_after is not None]
     if well:
-        _stderr.print(
+        stderr.print(
             f"{len(well)} faults ended well, the longest {max(well):.0f} s after its healing; "
             f"in {sum(o.holder_after != o.holder_before for o in outcomes)} of them the addresses moved"
         )
     if outcomes[-1].problems:
         number = outcomes[-1].strike.number
-        _stderr.print(f"[red]stopped:[/red] fault {number}; `{replay} --first {number} --count 1` repeats it")
-        _stderr.print(f"what is known of it is in {evidence}")
+        stderr.print(f"[red]stopped:[/red] fault {number}; `{replay} --first {number} --count 1` repeats it")
+        stderr.print(f"what is known of it is in {evidence}")
         raise typer.Exit(1)
 
 
@@ -111,7 +110,7 @@ def _play_history(
     as_json: bool,
 ) -> None:
     replay = f"lab campaign --engine {engine} --cloud {cloud} --seed {seed} --first {numbers[0]} --count {len(numbers)}"
-    _stderr.print(f"seed {seed}: `{replay}` replays it; building the pair", soft_wrap=True)
+    stderr.print(f"seed {seed}: `{replay}` replays it; building the pair", soft_wrap=True)
     results = []
     with Control() as control:
         pair = Pair(control, engine, cloud, bridged=cloud == "none")
@@ -122,12 +121,12 @@ def _play_history(
             typer.echo(json.dumps(result.to_json()) if as_json else f"{time.strftime('%T')} {result}")
     verdicts = [result.verdict for result in results if result.step.action == "verdict"]
     well, cuts = sum(text.startswith("All is well") for text in verdicts), sum(result.power_cut for result in results)
-    _stderr.print(f"{len(verdicts)} verdicts asked; {well} were well; {cuts} power cuts followed")
+    stderr.print(f"{len(verdicts)} verdicts asked; {well} were well; {cuts} power cuts followed")
     if failed := [str(result.number) for result in results if result.problems]:
-        _stderr.print(f"[red]failed steps:[/red] {', '.join(failed)}; the journals are in {evidence}")
+        stderr.print(f"[red]failed steps:[/red] {', '.join(failed)}; the journals are in {evidence}")
         raise typer.Exit(1)
     waits = [result.seconds for result in results if result.could_serve]
-    _stderr.print(f"{len(results)} steps passed; {len(waits)} required service, which took {max(waits):.0f} s at most")
+    stderr.print(f"{len(results)} steps passed; {len(waits)} required service, which took {max(waits):.0f} s at most")
 
 
 def _print(outcome: Outcome, last: int, as_json: bool) -> None:

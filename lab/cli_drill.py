@@ -15,19 +15,16 @@ from pathlib import Path
 from typing import Annotated, Any
 
 import typer
-from rich import box
 from rich.console import Console
-from rich.table import Table
+from rich.table import Column, Table
 
 from lab import drill as drills
-from lab import page, timeline
+from lab import page, terminal, timeline
 from lab.cloud.faults import Effect, Service
 from lab.connections import held
 from lab.control import Control, Direction, Flow, LabError
 from lab.probe import Measurement, Probe, Target, plan_targets
 from lab.report import DrillReport, FlowOutcome, Kind, Record, VipOutcome
-
-_stderr = Console(stderr=True, emoji=False, highlight=False)
 
 _UNITS = {"ms": 0.001, "s": 1.0, "m": 60.0, "": 1.0}
 
@@ -82,7 +79,7 @@ def drill(
     """
     seconds = parse_seconds(within)
     records: list[Record] = []
-    with Control() as control, _stderr.status("looking around") as spinner, contextlib.ExitStack() as stack:
+    with Control() as control, terminal.stderr.status("looking around") as spinner, contextlib.ExitStack() as stack:
         opened = stack.enter_context(held(_first_flow(control), connections)) if connections else None
         report = drills.run(
             kind,
@@ -119,12 +116,8 @@ def print_report(report: DrillReport, out: Console) -> None:
     """Print a drill's result as a table."""
     what = f"{report.kind} {report.node}" + (f" {report.interface}" if report.interface else "")
     title = f"drill: {what} ({report.engine or 'no cluster engine'})"
-    table = Table(title=title, title_justify="left", box=box.SIMPLE_HEAD, pad_edge=False, padding=(0, 1, 0, 0))
-    table.add_column("what")
-    table.add_column("holder", no_wrap=True)
-    table.add_column("OCID", no_wrap=True)
-    for heading in ("outage", "detection", "decision", "API", "data\nplane"):
-        table.add_column(heading, justify="right", no_wrap=True)
+    times = terminal.figures("outage", "detection", "decision", "API", "data\nplane")
+    table = terminal.table("what", Column("holder", no_wrap=True), Column("OCID", no_wrap=True), *times, title=title)
     for vip in report.vips:
         parts = vip.breakdown
         table.add_row(
@@ -201,7 +194,7 @@ def probe(
     if not targets:
         raise LabError("nothing to probe: there is neither a floating address nor a flow")
     running = Probe(targets, interval_ms=every * 1000)
-    with running, _stderr.status(f"probing {', '.join(t.name for t in targets)}"):
+    with running, terminal.stderr.status(f"probing {', '.join(t.name for t in targets)}"):
         stop.wait(seconds)
     measured = {t: running.measure(t) for t in targets}
     if as_json:
@@ -224,12 +217,8 @@ def measurement_to_json(target: Target, measured: Measurement) -> dict[str, Any]
 
 
 def _print_measurements(measured: dict[Target, Measurement]) -> None:
-    table = Table(box=box.SIMPLE_HEAD, pad_edge=False, padding=(0, 1, 0, 0))
-    table.add_column("what")
-    table.add_column("address", no_wrap=True)
-    for heading in ("sent", "lost", "outages", "longest\nms"):
-        table.add_column(heading, justify="right", no_wrap=True)
-    table.add_column("answered by")
+    counts = terminal.figures("sent", "lost", "outages", "longest\nms")
+    table = terminal.table("what", Column("address", no_wrap=True), *counts, "answered by")
     for target, result in measured.items():
         longest = result.longest
         hosts = " → ".join(result.hosts) or "nobody"

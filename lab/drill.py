@@ -11,22 +11,15 @@ detection from the journal messages of corosync, Pacemaker and keepalived.
 from __future__ import annotations
 
 import json
-import time
 from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Protocol
 
 from lab import engines
+from lab.clock import Clock, poll
 from lab.control import Act, Direction, LabError, Status
 from lab.engines import Engine
-from lab.probe import (
-    IN_FLIGHT_NS,
-    NS_PER_S,
-    Probe,
-    Sample,
-    Target,
-    plan_targets,
-)
+from lab.probe import IN_FLIGHT_NS, NS_PER_S, Probe, Sample, Target, plan_targets
 from lab.report import DrillReport, Kind, Record, fenced, report
 from lab.shell import Exec, attempt, exec_in
 from lab.timing import Line, parse_journal
@@ -46,29 +39,6 @@ STEADY_NS = NS_PER_S
 AFTERWARDS_NS = 5 * NS_PER_S
 """How long all probed VIPs and flows must keep answering after the failed node has rejoined and VIPs stop moving."""
 _POLL_SECONDS = 0.2
-
-
-class Clock(Protocol):
-    def now(self) -> int:
-        """Return the monotonic time in ns."""
-        ...
-
-    def wall(self) -> float:
-        """Return the Unix time in seconds."""
-        ...
-
-    def sleep(self, seconds: float) -> None: ...
-
-
-class SystemClock:
-    def now(self) -> int:
-        return time.monotonic_ns()
-
-    def wall(self) -> float:
-        return time.time()
-
-    def sleep(self, seconds: float) -> None:
-        time.sleep(seconds)
 
 
 class Controller(Protocol):
@@ -114,7 +84,7 @@ def run(
     always ended, also after an error. Raises LabError if there are no VIPs, or if a target does not answer before the
     fault.
     """
-    return _Drill(control, exec_on, clock or SystemClock(), within, progress).run(
+    return _Drill(control, exec_on, clock or Clock(), within, progress).run(
         kind, node, interface, direction, probe_of, keep
     )
 
@@ -126,7 +96,7 @@ class _Drill:
         self._control = control
         self._exec = exec_on
         self._clock = clock
-        self._within = round(within * NS_PER_S)
+        self._within = within
         self._progress = progress
         self._engine: Engine = engines.NoEngine()
         self._members: list[str] = []
@@ -184,12 +154,7 @@ class _Drill:
     # -- waiting -------------------------------------------------------------------------------------------------------
 
     def _wait(self, condition: Callable[[], bool]) -> bool:
-        deadline = self._clock.now() + self._within
-        while not condition():
-            if self._clock.now() >= deadline:
-                return False
-            self._clock.sleep(_POLL_SECONDS)
-        return True
+        return poll(condition, self._within, _POLL_SECONDS, self._clock)
 
     def _steady(self, probe: Prober, targets: Sequence[Target], since: int, window: int = STEADY_NS) -> bool:
         now = self._clock.now()

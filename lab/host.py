@@ -236,7 +236,7 @@ def _retry_while_busy(action: Callable[[], object]) -> None:
         except OSError:
             if time.monotonic() > deadline:
                 raise
-            select.select([], [], [], 0.02)
+            time.sleep(0.02)
         else:
             return
 

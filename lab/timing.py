@@ -9,9 +9,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from lab.probe import (
-    NS_PER_MS,
-)
+from lab.probe import NS_PER_MS
 
 
 @dataclass(frozen=True)

@@ -8,8 +8,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from lab import engines
+from lab.clock import Clock
 from lab.control import Status
-from lab.drill import Clock, Controller, Prober, SystemClock
+from lab.drill import Controller, Prober
 from lab.engines import View
 from lab.probe import IN_FLIGHT_NS, NS_PER_S, Sample, Target, plan_targets
 from lab.shell import Exec, attempt, exec_in
@@ -111,7 +112,7 @@ class Observer:
         self._ids = ids
         self._ignored = ["lo"] if lingering else []
         self._exec = exec_on
-        self._clock = clock or SystemClock()
+        self._clock = clock or Clock()
 
     def wait(self, prober: Prober, within: float) -> list[str]:
         """Wait until the cluster is healthy. Return the problems that remain after `within` seconds."""

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 
 from lab.campaign.model import Model, Step
-from lab.drill import Clock
+from lab.clock import Clock
 from lab.probe import NS_PER_S, Sample, Target
 
 # In seconds: the longest back-off that cloudvip may wait before retrying a recovery, and the failure detection time

@@ -14,8 +14,8 @@ from lab.campaign.history import Episode
 from lab.campaign.model import MENDS, Model, Step
 from lab.campaign.observer import Observer
 from lab.campaign.pair import NODES, Pair, peer_of
+from lab.clock import Clock
 from lab.control import LabError
-from lab.drill import SystemClock
 from lab.probe import IN_FLIGHT_NS, NS_PER_S, Probe, Target, plan_targets
 from lab.shell import exec_in
 
@@ -67,7 +67,7 @@ class Player:
 
     def __init__(self, pair: Pair, evidence: Path, within: float = 120.0) -> None:
         self._pair, self._evidence, self._within = pair, evidence, within
-        self._clock = SystemClock()
+        self._clock = Clock()
         self._model = Model(pair.engine_name)
         self._names = NODES
         self._targets: list[Target] = []

@@ -18,8 +18,9 @@ from typing import Any, Literal, Protocol, get_args
 from lab import engines
 from lab.campaign.evidence import save_evidence
 from lab.campaign.observer import Observer
+from lab.clock import Clock
 from lab.control import Direction, LabError, Status
-from lab.drill import HEAL, Clock, Controller, Prober, SystemClock, journals
+from lab.drill import HEAL, Controller, Prober, journals
 from lab.engines import Engine
 from lab.page import Failover
 from lab.playbooks import Playbooks, Work
@@ -170,7 +171,7 @@ def run(
     HTML report. `playbooks`: enables the rounds that run them. Raises LabError if the cluster is not healthy at the
     start, or if a playbook fails.
     """
-    campaign = _Campaign(control, exec_on, clock or SystemClock(), within, probe_of, evidence, draw_in, playbooks)
+    campaign = _Campaign(control, exec_on, clock or Clock(), within, probe_of, evidence, draw_in, playbooks)
     return campaign.run(seed, numbers)
 
 

@@ -16,6 +16,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from lab.clock import poll
 from lab.connections import held
 from lab.control import Control, LabError
 from lab.probe import NS_PER_S, Probe, plan_targets
@@ -26,6 +27,7 @@ REPAIRED, REPORTED, HARMLESS, FAILED = "repaired", "reported", "harmless", "FAIL
 _CONNECTIONS = 50
 # Timeouts in seconds: for the cluster to become healthy, and for cloudvip's daemons to restore a removed setting.
 _WITHIN, _NOTICED = 120.0, 1.0
+_POLL = 0.25
 
 
 class Remedy(NamedTuple):
@@ -38,17 +40,8 @@ class Remedy(NamedTuple):
     node: str = ""
 
 
-def _soon(condition: Callable[[], object], seconds: float) -> bool:
-    deadline = time.monotonic() + seconds
-    while not condition():
-        if time.monotonic() > deadline:
-            return False
-        time.sleep(0.25)
-    return True
-
-
 def _await(what: str, condition: Callable[[], object]) -> None:
-    if not _soon(condition, _WITHIN):
+    if not poll(condition, _WITHIN, _POLL):
         raise LabError(f"not within {_WITHIN:.0f} s: {what}")
 
 
@@ -90,7 +83,7 @@ class Sweep:
         """
         boots = self._boots()
         item.undo()
-        if item.kind != "file" and _soon(item.is_there, _NOTICED):
+        if item.kind != "file" and poll(item.is_there, _NOTICED, _POLL):
             return REPAIRED, ""
         remedy = self._verdict()
         if item.is_there():
@@ -166,7 +159,7 @@ class Sweep:
             found = [f"{node}: {each['text']}" for node, status in statuses.items() for each in _findings(status)]
             return found + [f"{node} has no status" for node, status in statuses.items() if not status]
 
-        if not _soon(lambda: not problems(), _WITHIN):
+        if not poll(lambda: not problems(), _WITHIN, _POLL):
             raise LabError(f"the cluster is not well: {'; '.join(problems())}")
 
     def _verdict(self) -> Remedy | None:
