@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The registry of engines, and the lookup of the engine that is active on this node."""
 
-from typing import Dict, List
+from typing import Dict
 
 from cloudvip.base.config import Config
 from cloudvip.base.process import ProcessError
@@ -20,13 +20,9 @@ ENGINES: Dict[str, Engine] = {
 }
 
 
-def _set_up(config: Config) -> List[Engine]:
-    return [engine for engine in ENGINES.values() if engine.is_set_up(config)]
-
-
 def active_engine(config: Config) -> Engine:
     """Return the engine that is active on this node. Raises MoveError if none is set up."""
-    found = _set_up(config)
+    found = [engine for engine in ENGINES.values() if engine.is_set_up(config)]
     if not found:
         raise MoveError("this node has no engine yet; the playbook sets it up")
     return found[-1]
@@ -34,13 +30,14 @@ def active_engine(config: Config) -> Engine:
 
 def engine_status(mover: Mover, config: Config) -> EngineStatus:
     """Return the status of this node's active engine. A failed query is reported in the field `unknown`."""
-    found = _set_up(config)
-    if not found:
+    try:
+        engine = active_engine(config)
+    except MoveError:
         return EngineStatus("")
     try:
-        return found[-1].engine_status(mover, config)
+        return engine.engine_status(mover, config)
     except (ProcessError, OSError) as error:
-        return EngineStatus(found[-1].name, (), str(error))
+        return EngineStatus(engine.name, (), str(error))
 
 
 def quorum(config: Config) -> QuorumStatus:

@@ -58,7 +58,7 @@ def test_only_the_registry_cli_and_history_modules_import_pacemaker_or_keepalive
     }
 
     # An existing cluster is queried with the tools of our own.
-    outside.remove("cloudvip.engines.existing_pacemaker.engine")
+    outside -= {"cloudvip.engines.existing_pacemaker.engine", "cloudvip.engines.existing_pacemaker.status"}
     assert outside == {"cloudvip.engines.registry", "cloudvip.cli.handlers", "cloudvip.report.history"}
 
 

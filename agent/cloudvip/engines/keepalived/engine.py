@@ -1,13 +1,17 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The Engine for keepalived, which derives this node's status from its units, VRRP states and received adverts."""
+"""The Engine for keepalived, with maintenance, and a status from its units, VRRP states and received adverts."""
 
+import contextlib
 import os
 import re
-from typing import Callable, List
+from typing import Callable, List, Optional
 
+from cloudvip.base import selinux
 from cloudvip.base.config import Config, read_text
 from cloudvip.base.findings import PLAYBOOK
+from cloudvip.base.systemd import RUNNING, systemctl
 from cloudvip.core.mover import Mover
+from cloudvip.core.services import service_states
 from cloudvip.engines.engine import (
     SETUP,
     TRACKED,
@@ -17,20 +21,19 @@ from cloudvip.engines.engine import (
     disabled_by_hand,
     is_active,
     stopped_units,
+    unit_property,
 )
 from cloudvip.engines.exchange import HealthExchange
 from cloudvip.engines.keepalived.adverts import Adverts, has_socket, listen
 from cloudvip.engines.keepalived.config import FIFO, KEEPALIVED
-from cloudvip.engines.keepalived.confinement import confinement
 from cloudvip.engines.keepalived.exchange import VrrpHealthExchange, set_last_choice
 from cloudvip.engines.keepalived.fault import has_stepped_down
 from cloudvip.engines.keepalived.states import has_instance, last_state
 from cloudvip.engines.keepalived.steering import VrrpSteering, stand_aside
-from cloudvip.engines.keepalived.withdrawal import VrrpWithdrawal
 from cloudvip.engines.peers import firewall_remedy, peers
 from cloudvip.engines.regrouping import former_groups_of, regrouping_defects
 from cloudvip.engines.steering import Steering
-from cloudvip.engines.withdrawal import Withdrawal
+from cloudvip.engines.withdrawal import UNIT_SECONDS, PendingHandover, Withdrawal
 
 _KEEPALIVED_UNIT, _CONSUMER_UNIT = UNITS = ("keepalived.service", "cloudvip-vrrp.service")
 _MARK = "/etc/systemd/system/" + _CONSUMER_UNIT
@@ -40,6 +43,7 @@ _NO_ROUTER = -1
 _MANAGED = """cloudvip: keepalived decides where group {0} is, and the master takes it back within half a minute.
   To move the group: cloudvip move {0}, on the master. On a backup, run cloudvip release {0}.
 """
+_POLICY = "cloudvip_keepalived"
 
 
 class KeepalivedEngine(Engine):
@@ -55,7 +59,7 @@ class KeepalivedEngine(Engine):
     def engine_status(self, mover: Mover, config: Config) -> EngineStatus:
         stopped, unit = stopped_units(*UNITS), _KEEPALIVED_UNIT
         if not stopped:
-            confined = confinement(unit, FIFO)
+            confined = _confinement()
             return EngineStatus(self.name, (confined,)) if confined else _instances(mover, config)
         # keepalived has no standby mode, so a stopped and disabled unit counts as standby.
         standby = disabled_by_hand(unit)
@@ -84,6 +88,54 @@ class KeepalivedEngine(Engine):
 
     def withdraw_health(self, mover: Mover, config: Config) -> None:
         set_last_choice(mover, config, ())
+
+
+class VrrpWithdrawal(Withdrawal):
+    """Stops and disables keepalived, which has no standby mode. The consumer goes on, to stop the groups' services."""
+
+    units = (_CONSUMER_UNIT, _KEEPALIVED_UNIT)
+    advice = "keepalived is stopped, and does not start before then."
+
+    def __init__(self, mover: Mover, config: Config) -> None:
+        self._mover, self._config = mover, config
+
+    def is_running(self) -> bool:
+        """Return whether keepalived is running, or systemd is restarting it."""
+        return unit_property("ActiveState", _KEEPALIVED_UNIT) not in (["inactive"], ["failed"])
+
+    def is_withdrawn(self) -> bool:
+        return not self.is_running()
+
+    def withdraw(self) -> None:
+        systemctl(["disable", "--now", _KEEPALIVED_UNIT], UNIT_SECONDS)
+
+    def remaining(self) -> PendingHandover:
+        """Return the first group or service that is still active on this node."""
+        for group in self._config.groups:
+            if self._mover.state.has_claim(group):
+                return PendingHandover(f"group {group} is still on this node")
+            for unit, state in service_states(self._config.file, group).items():
+                if state in (*RUNNING, "deactivating"):
+                    return PendingHandover(f"service {unit} still runs on this node", state == "deactivating")
+        return PendingHandover()
+
+
+def _confinement() -> Optional[Obstacle]:
+    """Return an obstacle if SELinux denies the running keepalived to write to the FIFO. Raises ProcessError.
+
+    keepalived is then active, and elected, but never serves.
+    """
+    # keepalived may have exited meanwhile.
+    with contextlib.suppress(OSError):
+        for pid in unit_property("MainPID", _KEEPALIVED_UNIT) if selinux.is_enforcing() else ():
+            if not selinux.allows(selinux.process_context(pid), selinux.file_context(FIFO), "fifo_file", "write"):
+                return Obstacle(
+                    f"SELinux does not let keepalived write to {FIFO}: the policy module {_POLICY} is not loaded",
+                    f"run site.yml, which installs it; if it is disabled: semodule --enable={_POLICY} && "
+                    "systemctl reload keepalived",
+                    SETUP,
+                )
+    return None
 
 
 def _instances(mover: Mover, config: Config) -> EngineStatus:

@@ -14,7 +14,7 @@ from cloudvip.core.mover import Mover
 from cloudvip.engines.engine import Engine, EngineStatus, Obstacle, QuorumStatus, disabled_by_hand, stopped_units
 from cloudvip.engines.exchange import HealthExchange
 from cloudvip.engines.pacemaker.exchange import AttributeHealthExchange, withdraw
-from cloudvip.engines.pacemaker.isolation import isolation_risks
+from cloudvip.engines.pacemaker.properties import cluster_property
 from cloudvip.engines.pacemaker.quorum import quorum
 from cloudvip.engines.peers import firewall_remedy
 from cloudvip.engines.regrouping import former_groups_of, regrouping_defects
@@ -26,6 +26,8 @@ _MARK = "/etc/corosync/corosync.conf"
 _KEY = "/etc/corosync/authkey"
 _AGENT_FILE = "/usr/lib/ocf/resource.d/cloudvip/vips"
 _SECONDS = 5.0
+_QNETD_PORT = 5403
+_KEEPS_VOTE = "the node would keep the vote of the quorum device over another link, and the standby would lose it"
 _MANAGED = """cloudvip: the cluster manages group {0} as resource {1} and does not learn of this.
   {2}
   To move the group for good: cloudvip move {0} --to NODE
@@ -142,7 +144,24 @@ class PacemakerEngine(Engine):
         return quorum(config)
 
     def isolation_risks(self, config: Config, loss: LinkLoss) -> Iterator[str]:
-        return isolation_risks(config, loss)
+        """Yield the reasons why the loss of the heartbeat would not end in a clean failover. Raises ProcessError."""
+        site = config.site
+        is_fenced = cluster_property("stonith-enabled") in ("true", "on", "yes", "y", "1")
+        if is_fenced and "off" in map(cluster_property, ("stonith-action", "fencing-action")):
+            yield "the node would be fenced, and stay off: stonith-action is off"
+        # In a larger cluster, a node that is cut off has no quorum, so it neither fences nor starts anything.
+        if len(site.get("addresses") or ()) != 2:
+            return
+        if site.get("quorum_device"):
+            if _QNETD_PORT not in loss.cut_ports:
+                yield _KEEPS_VOTE
+            return
+        # A cloud's API is behind the default route. A fence device may be in any network.
+        if is_fenced and (loss.keeps_default_route if site.get("instances") else loss.keeps_network):
+            yield "in a pair without a quorum device, the node could fence the standby over another link"
+        if loss.intact_groups:
+            groups = ", ".join(sorted(loss.intact_groups))
+            yield f"in a pair without a quorum device, both nodes would claim the groups on other links: {groups}"
 
     def exchange(self, mover: Mover, config: Config) -> HealthExchange:
         return AttributeHealthExchange(mover, config)

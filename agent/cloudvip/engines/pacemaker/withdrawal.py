@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Maintenance with Pacemaker: the node goes into standby and keeps its vote. A node attribute marks the maintenance."""
 
+from typing import Callable
+
 from cloudvip.base import process
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config
@@ -101,15 +103,10 @@ class PacemakerWithdrawal(Withdrawal):
         Before it has joined, a node would change only its own copy of the CIB, which the cluster's copy then replaces.
         """
         super().resume()
-        deadline = Deadline(self._mover.clock, _JOINING)
-        while True:
-            problem = self._not_joined()
-            if not problem:
-                break
-            if deadline.remaining() < 0:
-                raise MoveError(f"this node has not joined its cluster within {_JOINING:.0f} s: {problem}")
-            self._mover.clock.sleep(_PAUSE)
-        if not (force or self._gets_quorum(_QUORUM_SECONDS)):
+        problem = self._wait_while(self._not_joined, _JOINING)
+        if problem:
+            raise MoveError(f"this node has not joined its cluster within {_JOINING:.0f} s: {problem}")
+        if not force and self._wait_while(self.lacks_quorum, _QUORUM_SECONDS):
             raise MoveError("the cluster has no quorum, because too many of the other nodes are down or cut off")
         self.announce(False)
         self._set("standby", False)
@@ -123,16 +120,17 @@ class PacemakerWithdrawal(Withdrawal):
     def _force_quorum(self) -> None:
         force_quorum(self._config, self._mover.state)
         self._mover.log.warning("maintenance off: the quorum is lowered until the missing nodes return")
-        if not self._gets_quorum(2 * _SECONDS):
+        if self._wait_while(self.lacks_quorum, 2 * _SECONDS):
             raise MoveError("corosync still grants no quorum: bring a second node back")
 
-    def _gets_quorum(self, seconds: float) -> bool:
+    def _wait_while(self, problem_now: Callable[[], object], seconds: float) -> object:
+        """Poll until there is no problem or the time is over, and return the last result."""
         deadline = Deadline(self._mover.clock, seconds)
-        while self.lacks_quorum():
-            if deadline.remaining() < 0:
-                return False
+        while True:
+            problem = problem_now()
+            if not problem or deadline.remaining() < 0:
+                return problem
             self._mover.clock.sleep(_PAUSE)
-        return True
 
     def _not_joined(self) -> str:
         member = f"//node_state[@uname='{self._node}'][@join='member']"

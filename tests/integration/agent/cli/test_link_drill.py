@@ -6,7 +6,7 @@ from types import SimpleNamespace
 
 import pytest
 from cloudvip.base.link_loss import LinkLoss
-from cloudvip.engines.pacemaker import isolation
+from cloudvip.engines.pacemaker.engine import PacemakerEngine
 
 from tests.unit.agent.base.test_interfaces import in_namespaces
 
@@ -202,6 +202,6 @@ def test_the_link_down_drill_warns_unless_the_standby_would_win_the_resulting_pa
     properties = {"stonith-enabled": str("fencing" in cluster), "stonith-action": cluster.get("action", "reboot")}
     monkeypatch.setattr("cloudvip.base.process.run", lambda argv: properties.get(argv[4], argv[-1]).encode())
 
-    risks = list(isolation.isolation_risks(config, ONLY_LINK._replace(**loss)))
+    risks = list(PacemakerEngine().isolation_risks(config, ONLY_LINK._replace(**loss)))
 
     assert [risk in each for each in risks] == ([True] if risk else [])

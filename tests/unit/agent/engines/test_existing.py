@@ -6,7 +6,7 @@ from types import SimpleNamespace
 
 import pytest
 from cloudvip.base import process
-from cloudvip.engines.existing_pacemaker import engine as existing
+from cloudvip.engines.existing_pacemaker import status as existing
 from cloudvip.engines.pacemaker import ocf
 from cloudvip.engines.registry import engine_status
 
