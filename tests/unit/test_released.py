@@ -8,7 +8,6 @@ import os
 import re
 import shlex
 from collections.abc import Iterator
-from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -47,8 +46,7 @@ def holder(topology: Topology, keys: Path, tmp_path_factory: pytest.TempPathFact
 @pytest.mark.parametrize("line", RELEASED["answers"])
 def test_the_json_output_still_has_the_released_keys(holder: Node, line: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(os, "geteuid", lambda: 0)
-    for name in ("HistoryWriter", "history"):
-        monkeypatch.setattr(history, name, partial(getattr(history, name), directory=str(holder.checks_file.parent)))
+    monkeypatch.setattr(history, "DURABLE_DIRECTORY", str(holder.checks_file.parent))
 
     _, output, _ = holder.run(*shlex.split(line.format(checks=holder.checks_file))[1:])
 
@@ -96,10 +94,11 @@ def test_terraform_has_the_released_variables_and_outputs(block):
     assert set(RELEASED["terraform"][block]) - set(re.findall(rf'^{block} "(\w+)"', source, re.MULTILINE)) == set()
 
 
-def test_the_history_file_of_a_released_node_is_read_without_loss(tmp_path):
+def test_the_history_file_of_a_released_node_is_read_without_loss(tmp_path, monkeypatch):
+    monkeypatch.setattr(history, "DURABLE_DIRECTORY", str(tmp_path))
     (tmp_path / "history.json").write_text(json.dumps(RELEASED["history"]), encoding="utf-8")
 
-    events = history.history(str(tmp_path))
+    events = history.history()
 
     assert events == RELEASED["history"]["events"]
     assert len(history.table(events).splitlines()) == 2

@@ -171,11 +171,11 @@ def run_reset_damping(call: Invocation) -> int:
 
 
 def run_history(call: Invocation) -> int:
-    from cloudvip.report.history import HistoryWriter, history, table
+    from cloudvip.report.history import history, store_new, table
 
     mover, options, output = call.mover, call.options, call.output
     # Store the queued events first, so that the output does not lag behind the history service.
-    HistoryWriter(mover).store_new()
+    store_new(mover)
     if not options.keep:
         events = history()
         output.write(json.dumps(events, indent=2) + "\n" if options.json else table(events))

@@ -70,18 +70,22 @@ class LocalNode:
             known = self._config = data, parse(data, self.config_file)
         return known[1]
 
-    def group(self, name: str) -> Optional[Group]:
-        """Return the configured group; None if it does not exist or the configuration cannot be read."""
+    def readable_config(self) -> Optional[Config]:
+        """Return config(), or None if the configuration is missing or broken."""
         try:
-            return self.config().group(name)
+            return self.config()
         except ConfigError:
             return None
 
+    def group(self, name: str) -> Optional[Group]:
+        """Return the configured group; None if it does not exist or the configuration cannot be read."""
+        config = self.readable_config()
+        return config.groups.get(name) if config else None
+
     def is_guest(self) -> bool:
         """Return whether the user has built the cluster. False if the configuration cannot be read."""
-        with contextlib.suppress(ConfigError):
-            return self.config().has_foreign_engine
-        return False
+        config = self.readable_config()
+        return bool(config and config.has_foreign_engine)
 
     def awaits_resource(self, name: str) -> bool:
         """Return whether this is a guest whose cluster does not run the group here. Another resource may serve it."""
@@ -138,11 +142,8 @@ class LocalNode:
 
     def non_exclusive_config(self) -> Optional[Config]:
         """Return the configuration if two nodes can both answer for an address in this network; otherwise None."""
-        try:
-            config = self.config()
-        except ConfigError:
-            return None
-        return None if config.exclusive else config
+        config = self.readable_config()
+        return config if config and not config.exclusive else None
 
     def taken_by(self, name: str) -> str:
         """Probe the network, and return the comma-separated names of the other nodes that answer for a group's VIPs.

@@ -4,29 +4,12 @@
 import os
 import pwd
 import time
-from typing import Any, Callable, Dict, List, Optional, Sequence
+from typing import Any, Dict, List, Optional, Sequence
 
-from cloudvip.base import process
 from cloudvip.base.config import Config, ConfigError, read
 from cloudvip.base.state import DURABLE_DIRECTORY, State
-from cloudvip.core.events import (
-    FENCED,
-    FLAPPING,
-    GAVE_UP,
-    LEFT,
-    LOST,
-    MAINTENANCE_OFF,
-    MAINTENANCE_ON,
-    MISSING,
-    MOVED,
-    QUEUE,
-    RELEASED,
-    RESTORED,
-    RETURNED,
-    STAYED,
-    TAKEN,
-    TEST,
-)
+from cloudvip.core import events as kinds
+from cloudvip.core.events import QUEUE
 from cloudvip.core.evidence import OF_SERVICE, persist_evidence, record_evidence
 from cloudvip.core.mover import Mover
 from cloudvip.core.services import service_states
@@ -41,139 +24,125 @@ USER = "cloudvip-notify"
 _FILE = "history"
 _KEPT = 1000
 _GROUP_PHRASES = {
-    MOVED: "moved to",
-    RELEASED: "released by",
-    GAVE_UP: "let go by",
-    STAYED: "stays on",
-    FLAPPING: "is flapping on",
+    kinds.MOVED: "moved to",
+    kinds.RELEASED: "released by",
+    kinds.GAVE_UP: "let go by",
+    kinds.STAYED: "stays on",
+    kinds.FLAPPING: "is flapping on",
 }
-_VIP_PHRASES = {TAKEN: "taken by somebody from", MISSING: "cannot be served in full by", RESTORED: "is back on"}
-_NODE_PHRASES = {MAINTENANCE_ON: "has entered maintenance", MAINTENANCE_OFF: "has left maintenance"}
-_PEER_PHRASES = {LOST: "is lost", LEFT: "has left the cluster", FENCED: "was fenced", RETURNED: "is back"}
+_VIP_PHRASES = {
+    kinds.TAKEN: "taken by somebody from",
+    kinds.MISSING: "cannot be served in full by",
+    kinds.RESTORED: "is back on",
+}
+_NODE_PHRASES = {kinds.MAINTENANCE_ON: "has entered maintenance", kinds.MAINTENANCE_OFF: "has left maintenance"}
+_PEER_PHRASES = {
+    kinds.LOST: "is lost",
+    kinds.LEFT: "has left the cluster",
+    kinds.FENCED: "was fenced",
+    kinds.RETURNED: "is back",
+}
 
 
-def _run_command(argv: Sequence[str]) -> bytes:
-    return process.run(argv, timeout=5.0)
+def store_new(mover: Mover) -> None:
+    """Move the new events into the history, and copy those that a hook wants into its spool. Raises OSError."""
+    directory = State(DURABLE_DIRECTORY)
+    # `cloudvip history` and the history service may run at the same time, so wait for the lock.
+    with directory.lock(_FILE, wait=True):
+        _store_new(mover, directory)
 
 
-class HistoryWriter:
-    """Moves new events into the history, and copies those that a hook wants into the notifier's spool."""
+def _store_new(mover: Mover, directory: State) -> None:
+    queue = mover.state.subdirectory(QUEUE)
+    queued = {name: queue.read(name) for name in queue.names()}
+    alerted = alerts.pending()
+    if not queued and not alerted:
+        return
+    members = PacemakerMembers()
+    config = mover.readable_config()
+    node = (config and config.node) or os.uname().nodename
+    known_events = [
+        event for event in queued.values() if event and event.get("event") in (*_GROUP_PHRASES, *_VIP_PHRASES)
+    ]
+    events = [_explained(mover, event, members, config) for event in known_events]
+    events += [event for event in queued.values() if event and event.get("event") in _NODE_PHRASES]
+    before = history()
+    events += alerts.events(alerted, before)
+    for event in events:
+        about = event.get("group") or alerts.peer_of(event)
+        event.update(node=node, id=f"{node}-{event['at'] * 1000:.0f}-{event['event']}-{about}")
+    events.sort(key=_time)
+    known = {event.get("id") for event in before}
+    # Skip duplicates: an earlier run may have stored events and died before it deleted their files.
+    new = [event for event in events if event["id"] not in known]
+    # Queue notifications before storing the events. After a crash in between, a hook gets a duplicate, which it can
+    # recognise by the id, instead of missing an event.
+    _queue_for_hooks(mover, [event for event in new if _should_notify(event, node, members)], config)
+    directory.write(_FILE, {"events": sorted(before + new, key=_time)[-_KEPT:]})
+    for service, problem in alerts.service_results(alerted):
+        if config and service in config.site.get("agents", ()):
+            record_evidence(mover.state, mover.clock, OF_SERVICE + service, problem)
+    for name in queued:
+        queue.remove(name)
+    persist_evidence(mover.state, mover.durable)
+    alerts.remove(alerted)
 
-    def __init__(
-        self,
-        mover: Mover,
-        directory: str = DURABLE_DIRECTORY,
-        notify_file: str = NOTIFY_FILE,
-        spool: str = SPOOL,
-        user: str = USER,
-        alerted: str = alerts.DIRECTORY,
-        run: Callable[[Sequence[str]], bytes] = _run_command,
-    ) -> None:
-        self._mover = mover
-        self._history = State(directory)
-        self._notify_file = notify_file
-        self._spool = spool
-        self._user = user
-        self._alerts = alerted
-        self._run = run
 
-    def store_new(self) -> int:
-        """Store the new events, and return their number. Raises OSError."""
-        # `cloudvip history` and the history service may run at the same time, so wait for the lock.
-        with self._history.lock(_FILE, wait=True):
-            return self._store_new()
+def _explained(
+    mover: Mover, event: Dict[str, Any], members: PacemakerMembers, config: Optional[Config]
+) -> Dict[str, Any]:
+    """Return the event, with a reason derived from the engine's state if the mover has recorded none."""
+    if event.get("reason"):
+        return event
+    vrrp = last_state(mover.state, str(event.get("group")))
+    if members.present:
+        verb = "started it here" if event["event"] == kinds.MOVED else "stopped it here"
+        reason = f"the cluster {verb}"
+        if event["event"] == kinds.MOVED and members.lost:
+            left = [node for node in members.lost if alerts.has_left_cleanly(node)]
+            lost = [node for node in members.lost if node not in left]
+            reason += f", without {', '.join(left)}" if left else ""
+            reason += f", and has lost {', '.join(lost)}" if lost else ""
+    elif vrrp:
+        reason = f"keepalived says {vrrp.lower()}"
+    else:
+        reason = "no cluster runs on this node any more"
+    if config and event["event"] == kinds.RELEASED:
+        services = service_states(
+            config.file, str(event.get("group")), lambda words, _: alerts.run_command(["systemctl", *words])
+        )
+        reason += "".join(f"; {unit} has failed" for unit, state in services.items() if state == "failed")
+    return dict(event, reason=reason)
 
-    def _store_new(self) -> int:
-        queue = self._mover.state.subdirectory(QUEUE)
-        queued = {name: queue.read(name) for name in queue.names()}
-        alerted = alerts.pending(self._alerts)
-        if not queued and not alerted:
-            return 0
-        members = PacemakerMembers(self._run)
-        try:
-            config: Optional[Config] = self._mover.config()
-        except ConfigError:
-            config = None
-        node = (config and config.node) or os.uname().nodename
-        known_events = [
-            event for event in queued.values() if event and event.get("event") in (*_GROUP_PHRASES, *_VIP_PHRASES)
-        ]
-        events = [self._explained(event, members, config) for event in known_events]
-        events += [event for event in queued.values() if event and event.get("event") in _NODE_PHRASES]
-        before = stored(self._history)
-        events += alerts.events(alerted, before, self._run)
-        for event in events:
-            about = event.get("group") or alerts.peer_of(event)
-            event.update(node=node, id=f"{node}-{event['at'] * 1000:.0f}-{event['event']}-{about}")
-        events.sort(key=_time)
-        known = {event.get("id") for event in before}
-        # Skip duplicates: an earlier run may have stored events and died before it deleted their files.
-        new = [event for event in events if event["id"] not in known]
-        # Queue notifications before storing the events. After a crash in between, a hook gets a duplicate, which it can
-        # recognise by the id, instead of missing an event.
-        self._enqueue([event for event in new if _should_notify(event, node, members)], config)
-        self._history.write(_FILE, {"events": sorted(before + new, key=_time)[-_KEPT:]})
-        for service, problem in alerts.service_results(alerted):
-            if config and service in config.site.get("agents", ()):
-                record_evidence(self._mover.state, self._mover.clock, OF_SERVICE + service, problem)
-        for name in queued:
-            queue.remove(name)
-        persist_evidence(self._mover.state, self._mover.durable)
-        alerts.remove(self._alerts, alerted)
-        return len(new)
 
-    def _explained(self, event: Dict[str, Any], members: PacemakerMembers, config: Optional[Config]) -> Dict[str, Any]:
-        """Return the event, with a reason derived from the engine's state if the mover has recorded none."""
-        if event.get("reason"):
-            return event
-        vrrp = last_state(self._mover.state, str(event.get("group")))
-        if members.present:
-            verb = "started it here" if event["event"] == MOVED else "stopped it here"
-            reason = f"the cluster {verb}"
-            if event["event"] == MOVED and members.lost:
-                left = [node for node in members.lost if alerts.has_left_cleanly(node, self._run)]
-                lost = [node for node in members.lost if node not in left]
-                reason += f", without {', '.join(left)}" if left else ""
-                reason += f", and has lost {', '.join(lost)}" if lost else ""
-        elif vrrp:
-            reason = f"keepalived says {vrrp.lower()}"
-        else:
-            reason = "no cluster runs on this node any more"
-        if config and event["event"] == RELEASED:
-            services = service_states(
-                config.file, str(event.get("group")), lambda words, _: self._run(["systemctl", *words])
-            )
-            reason += "".join(f"; {unit} has failed" for unit, state in services.items() if state == "failed")
-        return dict(event, reason=reason)
-
-    def _enqueue(self, events: Sequence[Dict[str, Any]], config: Optional[Config]) -> None:
-        if not os.path.exists(self._notify_file):
+def _queue_for_hooks(mover: Mover, events: Sequence[Dict[str, Any]], config: Optional[Config]) -> None:
+    if not os.path.exists(NOTIFY_FILE):
+        return
+    try:
+        wanted = {kind for hook in read(NOTIFY_FILE)["hooks"] for kind in hook["on"]}
+        events = [event for event in events if event["event"] in wanted]
+        if not events:
             return
-        try:
-            wanted = {kind for hook in read(self._notify_file)["hooks"] for kind in hook["on"]}
-            events = [event for event in events if event["event"] in wanted]
-            if not events:
-                return
-            owner = pwd.getpwnam(self._user)
-        except (ConfigError, KeyError, TypeError) as error:
-            self._mover.log.warning(f"notifications cannot be queued: {error}")
-            return
-        for event in events:
-            enqueue(dict(event, cluster=config.cluster if config else ""), self._history, self._spool, owner)
+        owner = pwd.getpwnam(USER)
+    except (ConfigError, KeyError, TypeError) as error:
+        mover.log.warning(f"notifications cannot be queued: {error}")
+        return
+    for event in events:
+        enqueue(dict(event, cluster=config.cluster if config else ""), State(DURABLE_DIRECTORY), owner)
 
 
-def enqueue(event: Dict[str, Any], staging: State, spool: str, owner: pwd.struct_passwd) -> None:
+def enqueue(event: Dict[str, Any], staging: State, owner: pwd.struct_passwd) -> None:
     """Put an event into the notifier's spool directory. Raises OSError.
 
     staging: a root-owned directory on the same file system, for the temporary file.
     """
-    os.makedirs(spool, mode=0o700, exist_ok=True)
-    os.chown(spool, owner.pw_uid, owner.pw_gid)
+    os.makedirs(SPOOL, mode=0o700, exist_ok=True)
+    os.chown(SPOOL, owner.pw_uid, owner.pw_gid)
     # Write and chown the file first, then rename it, so that the notifier never sees a partial or unreadable file.
     name = "news-" + event["event"]
     staging.write(name, event)
     os.chown(staging.path(name), owner.pw_uid, owner.pw_gid)
-    os.replace(staging.path(name), os.path.join(spool, event["id"] + ".json"))
+    os.replace(staging.path(name), os.path.join(SPOOL, event["id"] + ".json"))
 
 
 def _should_notify(event: Dict[str, Any], node: str, members: PacemakerMembers) -> bool:
@@ -189,15 +158,15 @@ def _time(event: Dict[str, Any]) -> float:
     return float(event.get("at", 0.0))
 
 
-def stored(state: State) -> List[Dict[str, Any]]:
-    """Return the events in the history file of a state directory, the oldest first."""
-    events = (state.read(_FILE) or {}).get("events")
+def history() -> List[Dict[str, Any]]:
+    """Return this node's stored events, the oldest first."""
+    events = (State(DURABLE_DIRECTORY).read(_FILE) or {}).get("events")
     return [event for event in events if isinstance(event, dict)] if isinstance(events, list) else []
 
 
 def sentence(event: Dict[str, Any]) -> str:
     """Describe an event in one line of text."""
-    if event["event"] == TEST:
+    if event["event"] == kinds.TEST:
         return f"Test from {event['node']}: this hook works; nothing has moved"
     if event["event"] in _PEER_PHRASES:
         text = f"{alerts.peer_of(event)} {_PEER_PHRASES[event['event']]}"
@@ -220,8 +189,3 @@ def table(events: Sequence[Dict[str, Any]]) -> str:
     """Format the events as the output of `cloudvip history`, with times in this node's time zone."""
     lines = [f"{time.strftime('%Y-%m-%d %H:%M:%S', time.localtime(_time(e)))}  {sentence(e)}\n" for e in events]
     return "".join(lines) or "nothing has moved since this node's history began\n"
-
-
-def history(directory: str = DURABLE_DIRECTORY) -> List[Dict[str, Any]]:
-    """Return this node's stored events, the oldest first."""
-    return stored(State(directory))

@@ -7,7 +7,7 @@ from cloudvip import VERSION
 from cloudvip.base.config import Config
 from cloudvip.base.findings import Level
 from cloudvip.base.generation import generation_of
-from cloudvip.base.model import Cause, Claim, Group, Observation, Pending, Presence
+from cloudvip.base.model import Cause, Claim, Observation, Pending, Presence
 from cloudvip.base.netdev import NetdevError, observations
 from cloudvip.clouds.driver import Location
 from cloudvip.core.mover import Mover
@@ -25,13 +25,8 @@ _SECONDS = 5.0
 _REPORTED_ELSEWHERE = (ENGINE, "quorum", "holder of ", "service ", "failback of ")
 
 
-def status(mover: Mover) -> Dict[str, Any]:
-    """Return the data that `cloudvip status --json` prints. Raises ConfigError."""
-    return status_and_verdict(mover)[0]
-
-
 def status_and_verdict(mover: Mover) -> Tuple[Dict[str, Any], NodeVerdict]:
-    """Return the data of status() together with the NodeVerdict that it is based on. Raises ConfigError."""
+    """Return the data that `cloudvip status --json` prints, and the verdict behind it. Raises ConfigError."""
     config = mover.config()
     where, locations = vip_locations(mover, config)
     node = cached_node(mover, config, locations)
@@ -78,7 +73,7 @@ def status_and_verdict(mover: Mover) -> Tuple[Dict[str, Any], NodeVerdict]:
 
 
 def vip_locations(mover: Mover, config: Config) -> Tuple[Dict[str, Any], Dict[str, Location]]:
-    """Return the groups and VIPs section of status(), and the cloud's Location of each VIP by address."""
+    """Return the groups and VIPs section of the status, and the cloud's Location of each VIP by address."""
     problem = ""
     try:
         interfaces = mover.netdev.read()
@@ -86,13 +81,16 @@ def vip_locations(mover: Mover, config: Config) -> Tuple[Dict[str, Any], Dict[st
         interfaces, problem = None, str(error)
     names = sorted({*config.groups, *mover.state.claimed_groups(), *mover.lingering.groups()})
     claims = {name: mover.state.claim(name) for name in names}
+    held = {name: claim for name, claim in claims.items() if claim and claim.complete}
     seen = {name: observations(config.groups.get(name), claims[name], interfaces) for name in names}
     locations = mover.cloud(config).holders([s.vip for group in seen.values() for s in group], _SECONDS)
     now = mover.clock.now()
     left_out = {address for group in config.groups.values() for address in mover.left_out(group, interfaces)}
     groups = {
         name: {
-            **_group(config.groups.get(name), claims[name]),
+            "claimed": name in held,
+            "revision": config.groups[name].revision if name in config.groups else None,
+            "claimed_revision": held[name].revision if name in held else None,
             "lingering": _lingering(mover, name),
             "failback": staying.failback(mover, config, name),
             "audit": _audit(mover, name, now),
@@ -103,15 +101,6 @@ def vip_locations(mover: Mover, config: Config) -> Tuple[Dict[str, Any], Dict[st
         for name, group in seen.items()
     }
     return {"interfaces_problem": problem, "groups": groups}, locations
-
-
-def _group(group: Optional[Group], claim: Optional[Claim]) -> Dict[str, Any]:
-    held = claim is not None and claim.complete
-    return {
-        "claimed": held,
-        "revision": group.revision if group else None,
-        "claimed_revision": claim.revision if claim and held else None,
-    }
 
 
 def _lingering(mover: Mover, name: str) -> Optional[Dict[str, Any]]:

@@ -10,7 +10,7 @@ from cloudvip.report.verdict import NodeVerdict
 
 
 def disagreements(group: Dict[str, Any]) -> Tuple[List[str], List[str]]:
-    """Return two lists of messages for one group of status(): conflicts with this node's claim, and unknown states."""
+    """Return two lists of messages for a group of the status: conflicts with this node's claim, and unknown states."""
     wrong, unknown = [], []
     for vip in group["vips"]:
         address, interface = vip["address"], vip["interface"]
@@ -49,7 +49,7 @@ def _note(vip: Dict[str, Any]) -> str:
 
 
 def table(data: Dict[str, Any], verdict: NodeVerdict) -> str:
-    """Format the result of status() as the text that `cloudvip status` prints."""
+    """Format the status as the text that `cloudvip status` prints."""
     rows = [("GROUP", "VIP", "ADDRESS", "INTERFACE", "WANTED", "CLAIMED", "CLOUD", "LOCAL", "LINK", "NOTE")]
     lines: List[str] = []
     for name, group in data["groups"].items():

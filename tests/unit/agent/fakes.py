@@ -19,6 +19,7 @@ from cloudvip.base.log import Log
 from cloudvip.base.model import Presence, Vip
 from cloudvip.base.process import ProcessError
 from cloudvip.clouds.driver import AssignResult, Driver, Location
+from cloudvip.report.status import status_and_verdict
 
 from lab.topology import ocid
 
@@ -238,3 +239,8 @@ def break_resolver(patch: pytest.MonkeyPatch) -> None:
         return resolve(host, port, *rest, **more)
 
     patch.setattr(socket, "getaddrinfo", broken)
+
+
+def status(mover):
+    """Return the data that `cloudvip status --json` prints."""
+    return status_and_verdict(mover)[0]

@@ -221,7 +221,9 @@ def test_any_output_of_systemctl_parses_or_raises_process_error(shown):
 )
 def test_no_quorum_output_or_alert_name_crashes_its_parser(shown, name):
     quorum.read(shown, "device")
-    alerts.events([name], [], lambda _: b"")
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(alerts, "run_command", lambda _: b"")
+        alerts.events([name], [])
 
 
 @quick

@@ -8,7 +8,7 @@ That user owns the directory, so root follows no symbolic link there and deletes
 import contextlib
 import os
 import re
-from typing import Any, Callable, Dict, Iterator, List, Optional, Sequence, Tuple
+from typing import Any, Dict, Iterator, List, Optional, Sequence, Tuple
 
 from cloudvip.base import process
 from cloudvip.core.events import FENCED, LEFT, LOST, RETURNED
@@ -26,18 +26,20 @@ _REASONS = {
     RETURNED: "it is a member of the cluster again",
 }
 
-RunCommand = Callable[[Sequence[str]], bytes]
+
+def run_command(argv: Sequence[str]) -> bytes:
+    return process.run(argv, timeout=5.0)
 
 
 @contextlib.contextmanager
-def _opened(directory: str) -> Iterator[Optional[int]]:
+def _opened() -> Iterator[Optional[int]]:
     """Open the directory, and yield its descriptor; None if it is missing or is a symbolic link."""
     try:
-        descriptor = os.open(directory, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW)
+        descriptor = os.open(DIRECTORY, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW)
     except OSError:
         # Delete a symbolic link in the directory's place: it would block the alerts and keep triggering the path unit.
-        if os.path.islink(directory):
-            os.unlink(directory)
+        if os.path.islink(DIRECTORY):
+            os.unlink(DIRECTORY)
         yield None
         return
     try:
@@ -46,20 +48,20 @@ def _opened(directory: str) -> Iterator[Optional[int]]:
         os.close(descriptor)
 
 
-def pending(directory: str) -> List[str]:
+def pending() -> List[str]:
     """Return the file names of the alerts that are not in the history yet."""
-    with _opened(directory) as descriptor:
+    with _opened() as descriptor:
         return [] if descriptor is None else sorted(filter(_TRIGGERING.match, os.listdir(descriptor)))
 
 
-def remove(directory: str, names: Sequence[str]) -> None:
+def remove(names: Sequence[str]) -> None:
     """Delete the named alert files. Raises OSError."""
-    with _opened(directory) as descriptor:
+    with _opened() as descriptor:
         for name in names if descriptor is not None else ():
             os.unlink(name, dir_fd=descriptor)
 
 
-def events(names: Sequence[str], before: Sequence[Dict[str, Any]], run: RunCommand) -> List[Dict[str, Any]]:
+def events(names: Sequence[str], before: Sequence[Dict[str, Any]]) -> List[Dict[str, Any]]:
     """Convert the alerts' file names into history events. before: the existing history, oldest event first."""
     last = {peer_of(event): event["event"] for event in before if peer_of(event)}
     found = [match.groups() for match in map(_ALERT.match, names) if match]
@@ -71,7 +73,7 @@ def events(names: Sequence[str], before: Sequence[Dict[str, Any]], run: RunComma
         if (alert == RETURNED and node not in last) or (alert != LOST and last.get(node) == alert):
             continue
         # A fenced node also has expected="down" in the CIB, so it must not be mistaken for a clean shutdown.
-        planned = alert == LOST and node not in fenced and last.get(node) != FENCED and has_left_cleanly(node, run)
+        planned = alert == LOST and node not in fenced and last.get(node) != FENCED and has_left_cleanly(node)
         kind = last[node] = LEFT if planned else alert
         event = {"event": kind, "at": at, "peer": node, "reason": _REASONS[kind]}
         new.append(dict(event, lost=node) if kind == LOST else event)
@@ -92,10 +94,11 @@ def peer_of(event: Dict[str, Any]) -> str:
     return str(event.get("peer") or event.get("lost") or "")
 
 
-def has_left_cleanly(node: str, run: RunCommand) -> bool:
+def has_left_cleanly(node: str) -> bool:
     """Return whether the CIB shows that a node has shut down cleanly. The alert is the same as for a crashed node."""
+    xpath = f"//node_state[@uname='{node}' and @expected='down']"
     try:
-        run(["cibadmin", "--query", "--no-children", "--xpath", f"//node_state[@uname='{node}' and @expected='down']"])
+        run_command(["cibadmin", "--query", "--no-children", "--xpath", xpath])
     except process.ProcessError:
         return False
     return True
@@ -104,11 +107,12 @@ def has_left_cleanly(node: str, run: RunCommand) -> bool:
 class PacemakerMembers:
     """The names of the present and the lost nodes, from `crm_node --list`. Both are empty if Pacemaker is stopped."""
 
-    def __init__(self, run: Callable[[Sequence[str]], bytes]) -> None:
+    def __init__(self) -> None:
         try:
-            lines = [line.split() for line in run(["crm_node", "--list"]).decode("utf-8", "replace").splitlines()]
+            listed = run_command(["crm_node", "--list"]).decode("utf-8", "replace")
         except process.ProcessError:
-            lines = []
+            listed = ""
+        lines = [line.split() for line in listed.splitlines()]
         # Each line has a node's ID, its name, and `member` or `lost`.
         self.present = sorted(line[1] for line in lines if len(line) == 3 and line[2] == "member")
         self.lost = sorted(line[1] for line in lines if len(line) == 3 and line[2] != "member")

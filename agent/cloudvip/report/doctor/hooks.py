@@ -128,7 +128,7 @@ def send_test(mover: Mover, output: TextIO) -> int:
     node = config.node or os.uname().nodename
     name = f"{node}-{now * 1000:.0f}-{TEST}"
     event = {"event": TEST, "id": name, "at": round(now, 3), "cluster": config.cluster, "node": node}
-    history.enqueue(event, mover.durable, history.SPOOL, owner)
+    history.enqueue(event, mover.durable, owner)
     spool, end = State(history.SPOOL), mover.clock.monotonic() + _LATE * len(hooks)
     while name in spool.names() and mover.clock.monotonic() < end:
         mover.clock.sleep(_PAUSE)

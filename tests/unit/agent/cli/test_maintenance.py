@@ -21,10 +21,10 @@ from cloudvip.engines.pacemaker import withdrawal as pacemaker
 from cloudvip.engines.steering import MoveError, MoveProgress
 from cloudvip.engines.withdrawal import PendingHandover, Withdrawal
 from cloudvip.report.metrics import metrics
-from cloudvip.report.status import status, status_and_verdict
+from cloudvip.report.status import status_and_verdict
 from cloudvip.report.status_text import table
 
-from tests.unit.agent.fakes import OTHER_VNIC, POD1, TRANSIT
+from tests.unit.agent.fakes import OTHER_VNIC, POD1, TRANSIT, status
 from tests.unit.interpreter import ROOT
 
 PERIOD = MaintenancePeriod('disk "2" \\ ü', 1700000000)

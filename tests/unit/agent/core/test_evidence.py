@@ -15,12 +15,11 @@ from cloudvip.engines.engine import EngineStatus
 from cloudvip.engines.pacemaker import unit as unit_agent
 from cloudvip.policy.turns import ask_api
 from cloudvip.report.doctor import doctor
-from cloudvip.report.history import HistoryWriter
+from cloudvip.report.history import store_new
 from cloudvip.report.metrics import metrics
-from cloudvip.report.status import status
 from cloudvip.report.verdict import NodeVerdict
 
-from tests.unit.agent.fakes import POD1, TRANSIT
+from tests.unit.agent.fakes import POD1, TRANSIT, status
 from tests.unit.agent.scripted import ScriptedNode
 from tests.unit.interpreter import ROOT
 
@@ -39,7 +38,11 @@ def said(mover):
 
 
 def reboot(mover, tmp_path):
-    HistoryWriter(mover, str(tmp_path / "history"), alerted=str(tmp_path / "alerts"), run=lambda _: b"").store_new()
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr("cloudvip.report.history.DURABLE_DIRECTORY", str(tmp_path / "history"))
+        patch.setattr("cloudvip.engines.pacemaker.alerts.DIRECTORY", str(tmp_path / "alerts"))
+        patch.setattr("cloudvip.engines.pacemaker.alerts.run_command", lambda _: b"")
+        store_new(mover)
     shutil.rmtree(mover.state.path("").rpartition("/")[0], ignore_errors=True)
 
 

@@ -9,8 +9,8 @@ from functools import partial
 
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.statuses import ClusterStatuses
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.verdict import judge
-from cloudvip.report.status import status
 
+from tests.unit.agent.fakes import status
 from tests.unit.agent.faults import cases
 from tests.unit.agent.faults.cases import (
     API_LOSES,

@@ -16,10 +16,11 @@ from cloudvip.core.pins import load_pins, pin_group
 from cloudvip.engines.move import delivered_to
 from cloudvip.policy.examiner import write_verdict
 from cloudvip.report.doctor import doctor, staying
-from cloudvip.report.status import status, status_and_verdict
+from cloudvip.report.status import status_and_verdict
 from cloudvip.report.status_text import table
 
 from tests.unit.agent.core.test_disks import shell_in
+from tests.unit.agent.fakes import status
 from tests.unit.agent.faults.cases import API_DOWN, CHECK, DEAD
 from tests.unit.agent.faults.steps import A
 

@@ -22,11 +22,10 @@ from cloudvip.engines.pacemaker import exchange
 from cloudvip.policy import fitness, health
 from cloudvip.report.doctor import staying
 from cloudvip.report.metrics import metrics
-from cloudvip.report.status import status
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tests.unit.agent.fakes import POD1
+from tests.unit.agent.fakes import POD1, status
 from tests.unit.agent.faults.cases import API_DOWN, DEAD
 from tests.unit.agent.faults.steps import A, B
 

@@ -8,11 +8,10 @@ from cloudvip.engines.registry import ENGINES
 from cloudvip.policy.decision import accepts
 from cloudvip.policy.fitness import fitness_of, probe
 from cloudvip.report.doctor import doctor
-from cloudvip.report.status import status
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tests.unit.agent.fakes import POD1, TRANSIT
+from tests.unit.agent.fakes import POD1, TRANSIT, status
 
 SHOP, OTHER = TRANSIT["address"], POD1["address"]
 SS = """Netid State  Recv-Q Send-Q Local Address:Port Peer Address:Port Process

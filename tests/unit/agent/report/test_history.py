@@ -16,7 +16,8 @@ from cloudvip.base.model import Outcome
 from cloudvip.base.process import ProcessError
 from cloudvip.base.state import State
 from cloudvip.engines.pacemaker.ocf import main
-from cloudvip.report.history import HistoryWriter, sentence, stored, table
+from cloudvip.report.history import history as stored
+from cloudvip.report.history import sentence, store_new, table
 
 from tests.unit.agent.conftest import Bench
 from tests.unit.agent.fakes import POD1, TRANSIT
@@ -25,7 +26,7 @@ from tests.unit.agent.fakes import POD1, TRANSIT
 class NodeHistory:
     """A node's history writer, with its alerts and its spool for hooks in a temporary directory."""
 
-    def __init__(self, bench: Bench, directory: Path) -> None:
+    def __init__(self, bench: Bench, directory: Path, monkeypatch: pytest.MonkeyPatch) -> None:
         self.bench = bench
         self.spool = directory / "spool"
         self.alerts = directory / "alerts"
@@ -35,8 +36,15 @@ class NodeHistory:
         self.members = ""
         self.expected_down = False
         user = pwd.getpwuid(os.getuid()).pw_name
-        places = str(directory / "history"), str(self.notify), str(self.spool), user, str(self.alerts)
-        self.worker = HistoryWriter(bench.mover, *places, self._ask)
+        for name, value in {
+            "report.history.DURABLE_DIRECTORY": str(directory / "history"),
+            "report.history.NOTIFY_FILE": str(self.notify),
+            "report.history.SPOOL": str(self.spool),
+            "report.history.USER": user,
+            "engines.pacemaker.alerts.DIRECTORY": str(self.alerts),
+            "engines.pacemaker.alerts.run_command": self._ask,
+        }.items():
+            monkeypatch.setattr("cloudvip." + name, value)
 
     def _ask(self, argv: Sequence[str]) -> bytes:
         if argv[0] == "systemctl":
@@ -51,8 +59,8 @@ class NodeHistory:
         return self.members.encode()
 
     def events(self) -> list[dict[str, Any]]:
-        self.worker.store_new()
-        return stored(self.state)
+        store_new(self.bench.mover)
+        return stored()
 
     def alert(self, kind: str, description: str, node: str = "vr3", rc: str = "0") -> None:
         """Run the alert as Pacemaker does."""
@@ -68,8 +76,8 @@ class NodeHistory:
 
 
 @pytest.fixture
-def history(bench: Bench, tmp_path: Path) -> NodeHistory:
-    return NodeHistory(bench, tmp_path)
+def history(bench: Bench, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> NodeHistory:
+    return NodeHistory(bench, tmp_path, monkeypatch)
 
 
 def test_a_takeover_is_recorded_with_the_lost_node_and_the_outage(bench: Bench, history: NodeHistory) -> None:

@@ -11,11 +11,10 @@ from typing import Any
 import pytest
 from cloudvip.base.clock import duration
 from cloudvip.base.model import Cause, Pending
-from cloudvip.report.status import status
 
 from tests.unit.agent.conftest import Bench
 from tests.unit.agent.emulated import Node, private_ip
-from tests.unit.agent.fakes import OTHER_VNIC, POD1, POD1_V6, TRANSIT
+from tests.unit.agent.fakes import OTHER_VNIC, POD1, POD1_V6, TRANSIT, status
 from tests.unit.agent.health_checks import exists, script, write
 from tests.unit.agent.tapped import Fault
 
