@@ -47,8 +47,7 @@ def merge_pins(mover: Mover, own_name: str, reported: Iterable[Mapping[str, Pin]
         for group, pin in (item for each in reported for item in each.items()):
             pins[group] = max(pin, pins.get(group, pin))
         for group, pin in pins.items():
-            claim = mover.state.claim(group)
-            if pin.node not in ("", own_name) and claim and claim.complete:
+            if pin.node not in ("", own_name) and mover.state.held(group):
                 pins[group] = Pin(pin.serial + 1)
         if pins != known:
             mover.remember(_FILE, pins)

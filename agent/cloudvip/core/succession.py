@@ -32,4 +32,4 @@ def unknown_successors(config: Config, state: State, name: str, engine_knows: En
 
 def awaits_successor(config: Config, state: State, name: str) -> bool:
     """Return whether a release of the group `name` would interrupt a VIP that now belongs to another group."""
-    return not all(claim and claim.complete for claim in map(state.claim, successors(config, state, name)))
+    return not all(map(state.held, successors(config, state, name)))

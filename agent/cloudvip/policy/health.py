@@ -7,18 +7,10 @@ import os
 from typing import Any, Dict, Mapping, NoReturn, Optional, Set
 
 from cloudvip.base import systemd
-from cloudvip.base.clock import Deadline
+from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import Config, ConfigError
 from cloudvip.base.failover import SILENT, successors
-from cloudvip.base.fitness import (
-    FLAPPING,
-    INCOMPLETE,
-    LAST_CHOICE_IN_MOVE,
-    PENDING,
-    UNCERTAIN,
-    UNFIT,
-    Fitness,
-)
+from cloudvip.base.fitness import FLAPPING, INCOMPLETE, LAST_CHOICE_IN_MOVE, PENDING, UNCERTAIN, UNFIT, Fitness
 from cloudvip.base.generation import generation_of
 from cloudvip.base.interfaces import InterfaceConfigurator, as_command, vip_interfaces
 from cloudvip.base.mtu import Mtus
@@ -29,7 +21,6 @@ from cloudvip.core.budget import MoveBudget
 from cloudvip.core.mover import Mover
 from cloudvip.core.pins import Pin, merge_pins
 from cloudvip.core.router.settings import routing_of
-from cloudvip.core.run_lease import is_playbook_running
 from cloudvip.core.services import starting_groups
 from cloudvip.engines.engine import Engine
 from cloudvip.engines.exchange import HealthExchange, HealthMessage
@@ -52,6 +43,8 @@ _ROUND, _PROBE_EVERY = 2.0, 30.0
 _SHORT_ROUND = 0.25
 # Without this message, systemd restarts the service after its `WatchdogSec`.
 _ALIVE = "WATCHDOG=1"
+# A playbook's controller renews this file. Its second line is the uptime, in seconds, at which the lease expires.
+_RUN_LEASE = "/run/cloudvip-run.lock"
 
 
 def revision_of(config: Config) -> str:
@@ -215,6 +208,15 @@ class HealthLoop:
         if group in self._preferring and any(group in health.failing_back for health in others.values()):
             hints["failback"] = failback_reason(self._config.node, self._config.failback_delay)
         return hints
+
+
+def is_playbook_running(clock: Clock) -> bool:
+    """Return whether a playbook is running on this node: its lease exists and has not expired."""
+    try:
+        with open(_RUN_LEASE, "rb") as stream:
+            return int(stream.readlines()[1]) > clock.uptime()
+    except (OSError, IndexError, ValueError):
+        return False
 
 
 def compare_once(mover: Mover) -> None:

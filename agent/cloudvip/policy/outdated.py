@@ -65,8 +65,8 @@ class GenerationCheck:
         """Yield the groups that this node holds without a VIP that has been added or recreated since."""
         for peer in (each for each in self._newest(others) if each.generation.vips != self._generation.vips):
             for name in self._config.groups:
-                claim = self._mover.state.claim(name)
-                if claim and claim.complete and _addresses(peer, [name]) - (self._claimed(name) - set(claim.pending)):
+                claim = self._mover.state.held(name)
+                if claim and _addresses(peer, [name]) - (self._claimed(name) - set(claim.pending)):
                     yield name
 
     def _newest(self, others: Mapping[str, HealthMessage]) -> List[HealthMessage]:
@@ -132,14 +132,14 @@ class GenerationCheck:
         }
 
     def _claimed(self, name: str) -> Set[str]:
-        claim = self._mover.state.claim(name)
-        return {vip.address for vip in claim.vips} if claim and claim.complete else set()
+        claim = self._mover.state.held(name)
+        return {vip.address for vip in claim.vips} if claim else set()
 
     def _correct_claim(self, name: str) -> None:
         """Release the claimed VIPs that are withheld now, and claim those that no longer are."""
-        mover, claim, group = self._mover, self._mover.state.claim(name), self._config.groups.get(name)
+        mover, claim, group = self._mover, self._mover.state.held(name), self._config.groups.get(name)
         # Only the engine may apply a new revision: a run writes the configuration long before it updates the engine.
-        if not (claim and claim.complete and group and group.revision == claim.revision):
+        if not (claim and group and group.revision == claim.revision):
             return
         withheld, claimed = set(mover.withheld.read().get(name, ())), self._claimed(name)
         wanted = {vip.address for vip in group.vips} - withheld

@@ -2,15 +2,15 @@
 """Bring the kernel's routes, nftables table and forwarding settings in line with the router's configuration."""
 
 import contextlib
+import os
 import re
-from typing import Iterable, Iterator, List, Optional, Sequence, Set
+from typing import Iterable, List, Optional, Sequence, Set
 
 from cloudvip.base import process
 from cloudvip.base.model import Vip
 from cloudvip.base.netdev import Interface, NetdevError, places, swap_dots_and_slashes, sysctl
-from cloudvip.base.state import BusyError
 from cloudvip.core.mover import Mover
-from cloudvip.core.router import capacity, gate, migrations, routes, rules
+from cloudvip.core.router import gate, migrations, routes, rules
 from cloudvip.core.router.settings import Routing, routing_of
 
 # State file of the loaded nftables table: the text given to nft, nft's listing afterwards (None if that failed), the
@@ -20,12 +20,17 @@ _LOADED = "router-table"
 SETTLED = "router-settled"
 _LOCK = "router."
 _NO_TABLE = re.compile("Error: (Could not process rule: )?No such file or directory")
+_CONNTRACK = "/proc/sys/net/netfilter/nf_conntrack_"
+# A conntrack entry takes about 320 bytes, so a full table takes 2 % of the memory.
+_MEMORY_PER_ENTRY = 16384
+# The kernel's largest default, for which conntrackd's cache is sized.
+_MOST_ENTRIES = 262144
 
 
 def claimed_at(mover: Mover, group: str) -> Optional[float]:
     """Return the time of the group's complete claim, which identifies that claim; None without one."""
-    claim = mover.state.claim(group)
-    return min(claim.since.values(), default=0.0) if claim and claim.complete else None
+    claim = mover.state.held(group)
+    return min(claim.since.values(), default=0.0) if claim else None
 
 
 def claimed_name(mover: Mover, group: str) -> str:
@@ -85,7 +90,7 @@ def apply(mover: Mover, only_table: bool = False) -> List[str]:
 
     only_table: leave the routes and sysctls alone. Raises ConfigError, OSError, NetdevError and ProcessError.
     """
-    with _locked(mover):
+    with mover.state.lock(_LOCK, wait=True):
         config, interfaces = mover.config(), mover.netdev.read()
         routing = routing_of(config)
         # Load the table first, so that a new customer is isolated before it has a route.
@@ -94,13 +99,13 @@ def apply(mover: Mover, only_table: bool = False) -> List[str]:
             return done
         if config.router:
             done += _set_sysctls(["ip_forward", *_forwarding(routing.interface_names(interfaces))], "1")
-            done += capacity.raise_limit()
+            done += _raise_conntrack_limit()
         return done + _put_routes(mover, routing, interfaces)
 
 
 def remove(mover: Mover) -> List[str]:
     """Remove the router's routes, nftables table and XFRM policies, and return the changes. Raises as apply() does."""
-    with _locked(mover):
+    with mover.state.lock(_LOCK, wait=True):
         return _put_routes(mover, Routing(), []) + _put_table(mover, Routing(), [])
 
 
@@ -208,13 +213,24 @@ def _set_sysctls(settings: Iterable[str], value: str) -> List[str]:
     return done
 
 
-@contextlib.contextmanager
-def _locked(mover: Mover) -> Iterator[None]:
-    while True:
-        try:
-            lock = mover.state.lock(_LOCK)
-            break
-        except BusyError:
-            mover.clock.sleep(0.05)
-    with lock:
-        yield
+def _raise_conntrack_limit() -> List[str]:
+    """Raise nf_conntrack_max according to the memory if it has the kernel's default, and return the change.
+
+    With up to 1 GB of memory, that default is at most 8,192 entries.
+    """
+    wanted = min(os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") // _MEMORY_PER_ENTRY, _MOST_ENTRIES)
+    # The sysctl is missing until nf_conntrack is loaded, and read-only in a container.
+    with contextlib.suppress(OSError):
+        limit, buckets = _conntrack_setting("max"), _conntrack_setting("buckets")
+        # The default is the number of buckets, or four times that before Linux 5.15. Any other value is the user's.
+        # The buckets stay as they are, because the kernel may drop packets while it resizes the table.
+        if limit < wanted and limit in (buckets, 4 * buckets):
+            with open(_CONNTRACK + "max", "w", encoding="ascii") as stream:
+                stream.write(str(wanted))
+            return [f"sysctl -w net.netfilter.nf_conntrack_max={wanted}"]
+    return []
+
+
+def _conntrack_setting(name: str) -> int:
+    with open(_CONNTRACK + name, encoding="ascii") as stream:
+        return int(stream.read())

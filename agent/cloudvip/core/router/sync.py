@@ -137,7 +137,8 @@ class Synchronizer:
             self._due = [due for due in self._due if due > now]
             self._commit(self._committed)
         if not self._due:
-            self._each(Conntrackd.flush_cache)
+            for name in self._daemons:
+                self._run_on(name, Conntrackd.flush_cache)
             self._send_all()
             mover.state.write(kernel.SETTLED, {"claimed_at": at})
             self._committed, self._due, self._next_round = None, None, now
@@ -214,7 +215,8 @@ class Synchronizer:
 
     def _send_all(self) -> None:
         self._sent_at = self._mover.clock.monotonic()
-        self._each(Conntrackd.send_all)
+        for name in self._daemons:
+            self._run_on(name, Conntrackd.send_all)
 
     def _refresh(self) -> None:
         """Resend all connections periodically, so that long-lived connections do not expire on the standbys.
@@ -272,10 +274,6 @@ class Synchronizer:
             except ProcessError as error:
                 self._problems[name] = str(error)
         return counts
-
-    def _each(self, command: Callable[[Conntrackd], None]) -> None:
-        for name in self._daemons:
-            self._run_on(name, command)
 
     def _run_on(self, name: str, command: Callable[[Conntrackd], None]) -> None:
         # Any command may change the counts.

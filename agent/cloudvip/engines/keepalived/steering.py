@@ -36,8 +36,7 @@ class VrrpSteering(Steering):
     def __init__(self, mover: Mover, config: Config, group: str, target: str) -> None:
         self._mover, self._group, self._router = mover, group, config.vrrp[group]
         self._config, self._peers = config, peers(config)
-        claim = mover.state.claim(group)
-        if last_state(mover.state, group) == "MASTER" and claim and claim.complete:
+        if last_state(mover.state, group) == "MASTER" and mover.state.held(group):
             self.source = config.node
         else:
             self.source = self._master()

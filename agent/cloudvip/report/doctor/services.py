@@ -57,8 +57,8 @@ def failed_services(mover: Mover, config: Config, group: str) -> List[str]:
 
 def _placed(node: ExaminedNode) -> Iterator[_Placed]:
     for group in node.config.groups:
-        states, claim = service_states(node.config.file, group), node.mover.state.claim(group)
-        services, is_held = all_services(node.config.file, group), bool(claim and claim.complete)
+        states = service_states(node.config.file, group)
+        services, is_held = all_services(node.config.file, group), bool(node.mover.state.held(group))
         for index, service in enumerate(services):
             state = states.get(service.unit, "active" if is_held else "inactive")
             yield _Placed(service, group, services[:index], is_held, state)

@@ -270,8 +270,8 @@ def test_the_default_conntrack_limit_is_raised_and_a_limit_set_by_the_user_is_ke
     (tmp_path / "max").write_text(str(before))
     (tmp_path / "buckets").write_text(str(buckets))
     machine = f"""
-from cloudvip.core.router import capacity
-capacity._SYSCTL, capacity.os.sysconf = "{tmp_path}/", dict(SC_PHYS_PAGES={gigabytes}, SC_PAGE_SIZE=2**30).get
+from cloudvip.core.router import kernel
+kernel._CONNTRACK, kernel.os.sysconf = "{tmp_path}/", dict(SC_PHYS_PAGES={gigabytes}, SC_PAGE_SIZE=2**30).get
 """
     router.configure()
 

@@ -16,10 +16,10 @@ from cloudvip.base.process import TimedOutError
 from cloudvip.core.budget import VoluntaryMove
 from cloudvip.core.evidence import OF_SERVICE, record_evidence
 from cloudvip.core.maintenance import MaintenancePeriod
-from cloudvip.core.run_lease import is_playbook_running
 from cloudvip.engines.exchange import HealthMessage, decode
 from cloudvip.engines.pacemaker import exchange
 from cloudvip.policy import fitness, health
+from cloudvip.policy.health import is_playbook_running
 from cloudvip.report.doctor import staying
 from cloudvip.report.metrics import metrics
 from hypothesis import given
@@ -107,7 +107,7 @@ def test_a_playbook_run_delays_the_handover_from_a_faulty_node_by_a_minute_at_mo
 
 
 def test_a_playbook_s_expired_lease_file_does_not_count_as_a_running_playbook(bench, tmp_path, monkeypatch):
-    monkeypatch.setattr("cloudvip.core.run_lease.FILE", str(tmp_path / "lease"))
+    monkeypatch.setattr("cloudvip.policy.health._RUN_LEASE", str(tmp_path / "lease"))
     (tmp_path / "lease").write_text("a run\n60\n")
     assert is_playbook_running(bench.clock)
 
