@@ -30,7 +30,6 @@ class Foreground:
         self._send([text, is_failure])
 
     def exit_with(self, status: int) -> None:
-        """Make the foreground command exit with this status."""
         self._send(status)
 
     def _send(self, message: object) -> None:

@@ -12,7 +12,6 @@ from cloudvip.core.checks import load, run_checks_as_user
 
 
 def run(arguments: Sequence[str], output: TextIO, errors: TextIO) -> int:
-    """Run the health checks, and return the exit status."""
     parser = argparse.ArgumentParser(
         "cloudvip check", None, CHECK, EXIT, [check_options()], argparse.RawDescriptionHelpFormatter
     )

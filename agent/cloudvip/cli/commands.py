@@ -214,7 +214,6 @@ def _as_utf8(stream: TextIO) -> TextIO:
 
 
 def run(arguments: Sequence[str], output: TextIO, errors: TextIO, make_mover: Optional[Callable[[], Mover]]) -> int:
-    """Run one command and return the exit status, see --help."""
     parser, output, errors = make_parser(), _as_utf8(output), _as_utf8(errors)
     options = parser.parse_args(list(arguments))
     handler: Optional[_Handler] = getattr(options, "handler", None)

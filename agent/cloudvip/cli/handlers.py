@@ -38,8 +38,6 @@ _AFTER_RELEASE = (
 
 
 class Invocation(NamedTuple):
-    """The context of one command invocation, which every handler receives."""
-
     mover: Mover
     options: argparse.Namespace
     output: TextIO

@@ -23,7 +23,6 @@ CHECK = "run this node's health checks; only root runs them as the cluster does,
 
 
 def check_options() -> argparse.ArgumentParser:
-    """Return a parent parser with the options of `cloudvip check`."""
     options = argparse.ArgumentParser(add_help=False)
     options.add_argument("name", metavar="NAME", nargs="?")
     text = "for keepalived: also pass if there is no such check any more"

@@ -33,7 +33,6 @@ class VoluntaryMove(NamedTuple):
 
     @property
     def key(self) -> Tuple[str, int, str]:
-        """The key that identifies this move on all nodes."""
         return self.group, self.serial, self.node
 
 

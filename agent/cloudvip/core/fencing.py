@@ -181,7 +181,6 @@ class Fencing:
         return f"this node is {state} itself, so it does not fence other nodes" if is_leaving else ""
 
     def _deadline(self, seconds: float) -> Deadline:
-        """Return a deadline `seconds` from now."""
         return Deadline(self.mover.clock, seconds)
 
 

@@ -23,7 +23,6 @@ class ClaimLocations(NamedTuple):
         return self.config is None or self.config.exclusive
 
     def of(self, vips: Iterable[Vip]) -> "ClaimLocations":
-        """Return the locations of only these VIPs."""
         return self._replace(places={vip.address: self.places[vip.address] for vip in vips})
 
     def unknown(self) -> List[str]:
@@ -51,7 +50,6 @@ class ClaimLocations(NamedTuple):
         return {address for address, place in self.places.items() if place.free} | self.recreated(claim)
 
     def of_other_groups(self, name: str) -> Set[str]:
-        """Return the VIP addresses of all configured groups except the group `name`."""
         groups = self.config.groups.values() if self.config else ()
         return {vip.address for group in groups if group.name != name for vip in group.vips}
 

@@ -47,7 +47,6 @@ class Maintenance:
         return None if proof and proof == _process(proof.get("pid")) else period
 
     def enter(self, period: MaintenancePeriod) -> None:
-        """Record on disk that this node is in maintenance."""
         self._stored.write(_FILE, period._asdict())
 
     def leave(self) -> None:

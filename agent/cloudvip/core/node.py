@@ -119,11 +119,9 @@ class LocalNode:
             self.durable.write(name, data)
 
     def failures(self, name: str) -> Failures:
-        """Return the recent failures of a group on this node."""
         return Failures(self.state, self.clock, name, self.record(name))
 
     def record(self, name: str) -> RecordFile:
-        """Return what this node remembers of its turns as the holder of a group."""
         return RecordFile(self.state, self.durable, self.clock, name)
 
     def left_out(self, group: Group, interfaces: Optional[Sequence[Interface]]) -> Set[str]:

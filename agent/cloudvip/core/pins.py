@@ -25,7 +25,6 @@ def parse_pins(data: Any) -> Dict[str, Pin]:
 
 
 def load_pins(mover: Mover) -> Dict[str, Pin]:
-    """Return this node's copy of the pins, by group."""
     try:
         return parse_pins(mover.state.read(_FILE) or mover.durable.read(_FILE) or {})
     except (TypeError, ValueError, OverflowError):

@@ -15,8 +15,6 @@ MAX_RESTARTS = 3
 
 
 class RestartLimit:
-    """Rate limit for restarting one peer after this node has fenced it."""
-
     def __init__(self, mover: Mover, node: str) -> None:
         self._disk, self._clock, self.node = mover.durable, mover.clock, node
 

@@ -93,7 +93,6 @@ class Schedule:
         self._planned.pop(task, None)
 
     def released(self, now: float, success: bool) -> None:
-        """Record the result of a release, and schedule a retry if it has failed."""
         if not success:
             self._planned[GroupTask.RELEASE] = now + _PAUSE
 

@@ -166,7 +166,6 @@ class ServiceRunner:
         return condition if condition is UnitCondition.CHANGING else self._fail(service, watch.describe(condition))
 
     def _check(self, service: Service, watch: ServiceWatch) -> UnitCondition:
-        """Run the health check of a running service, and return its resulting condition."""
         name, mover = service.unit, self._mover
         checked_at = self._started[name]
         # The quick polls for a starting service must not use up the `fall` of another one.

@@ -65,7 +65,6 @@ def table_usage() -> Optional[float]:
 
 
 def describe_counts(found: Dict[str, Any], node: str) -> str:
-    """Describe the connection counts in a result of connections() in one phrase."""
     if found["known"] is None:
         return "no connections are known"
     if found["holder"] == node:

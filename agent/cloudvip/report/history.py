@@ -165,7 +165,6 @@ def history() -> List[Dict[str, Any]]:
 
 
 def sentence(event: Dict[str, Any]) -> str:
-    """Describe an event in one line of text."""
     if event["event"] == kinds.TEST:
         return f"Test from {event['node']}: this hook works; nothing has moved"
     if event["event"] in _PEER_PHRASES:

@@ -49,7 +49,6 @@ def _note(vip: Dict[str, Any]) -> str:
 
 
 def table(data: Dict[str, Any], verdict: NodeVerdict) -> str:
-    """Format the status as the text that `cloudvip status` prints."""
     rows = [("GROUP", "VIP", "ADDRESS", "INTERFACE", "WANTED", "CLAIMED", "CLOUD", "LOCAL", "LINK", "NOTE")]
     lines: List[str] = []
     for name, group in data["groups"].items():

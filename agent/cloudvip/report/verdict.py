@@ -27,7 +27,6 @@ class VerdictReason(NamedTuple):
     vips: Tuple[str, ...] = ()
 
     def concerns(self, group: str) -> bool:
-        """Return whether the reason applies to a group."""
         return not self.groups or group in self.groups
 
     def __str__(self) -> str:
@@ -73,7 +72,6 @@ class NodeVerdict(NamedTuple):
 
     @property
     def exit_status(self) -> int:
-        """Return the exit status of `cloudvip status` and `cloudvip doctor`."""
         return 1 if self.failures or self.missing or self.defects else 0
 
     def summary(self) -> str:

@@ -44,7 +44,6 @@ class Conntrackd:
         )
 
     def counts(self) -> ConnectionCounts:
-        """Return the daemon's connection counts, parsed from `conntrackd -s`."""
         found = re.findall(r"(?:current active connections|connections (?:created|updated)):\s+(\d+)", self._run("-s"))
         if len(found) != 6:
             raise process.ProcessError("the statistics of conntrackd cannot be parsed")
@@ -56,7 +55,6 @@ class Conntrackd:
         self._run("-c")
 
     def flush_cache(self) -> None:
-        """Flush the cache of the peer's connections."""
         self._run("-f", "external")
 
     def send_all(self) -> None:
@@ -65,5 +63,4 @@ class Conntrackd:
         self._run("-B")
 
     def request_resync(self) -> None:
-        """Request a full resynchronization of connections from the peer."""
         self._run("-n")

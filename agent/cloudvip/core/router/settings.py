@@ -79,7 +79,6 @@ class Routing(NamedTuple):
 
     @property
     def isolated(self) -> List[Vip]:
-        """The VIPs whose interfaces are isolated."""
         return [subnet.vip for subnet in self.subnets if subnet.isolated]
 
     @property

@@ -299,7 +299,6 @@ class Consumer:
         self.worker(name).demote(held_until(self._mover) - self._mover.clock.uptime(), planned=planned)
 
     def worker(self, name: str) -> VrrpWorker:
-        """Return the worker of a group, and start it on first use."""
         if name not in self._workers:
             self._workers[name] = self._make_worker(self._mover, name)
             self._workers[name].start()

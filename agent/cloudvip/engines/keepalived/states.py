@@ -25,7 +25,6 @@ def _recorded(state: State) -> List[str]:
 
 
 def instances(state: State) -> List[str]:
-    """Return the groups for which has_instance() is true."""
     return [group for group in _recorded(state) if has_instance(state, group)]
 
 

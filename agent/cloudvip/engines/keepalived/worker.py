@@ -46,8 +46,6 @@ _DEFERS = (
 
 
 class VrrpWorker(GroupWorker):
-    """A group worker that steps down by putting the group's VRRP instance into FAULT."""
-
     _link_check: Optional[threading.Thread] = None
     # The time until which this node keeps a group for which it has stepped down.
     _offer: Optional[Deadline] = None

@@ -144,7 +144,6 @@ def _agent_of(resource: ElementTree.Element) -> str:
 
 
 def vip_resources(status: ElementTree.Element) -> List[ElementTree.Element]:
-    """Return the resources of the VIP groups from crm_mon's output."""
     return [resource for resource in status.iter("resource") if _agent_of(resource) == _AGENT]
 
 

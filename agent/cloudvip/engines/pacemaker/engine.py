@@ -57,7 +57,6 @@ class PacemakerEngine(Engine):
     )
 
     def is_set_up(self, config: Config) -> bool:
-        """Return whether corosync.conf exists."""
         del config
         return os.path.exists(_MARK)
 

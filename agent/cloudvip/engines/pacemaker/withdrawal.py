@@ -38,7 +38,6 @@ class PacemakerWithdrawal(Withdrawal):
         return is_active(_UNIT)
 
     def is_withdrawn(self) -> bool:
-        """Return whether Pacemaker is stopped, or has this node in standby."""
         return not self.is_running() or any(
             o.kind == STANDBY for o in crm_mon.find_obstacles(crm_mon.query(), self._node)
         )

@@ -15,8 +15,6 @@ PEER_GENERATION = "generation"
 
 
 class PeerGeneration(NamedTuple):
-    """A configuration generation, and the peer on which it was seen."""
-
     generation: Generation
     node: str
 

@@ -37,7 +37,6 @@ def examine(node: ExaminedNode) -> Iterator[Finding]:
 
 
 def _interface(node: ExaminedNode, vip: Vip) -> Iterator[Finding]:
-    """Report the problems of a VIP's interface."""
     interface = find(node.interfaces, vip)
     name = interface.name if interface else vip.interface
     vips, own = node.vips_on(name, node.vips), _own_address(node, vip)

@@ -54,7 +54,6 @@ class ExaminedNode(NodeView):
         return tuple(sorted(names.union(each.name for each in self.interfaces if own in each.addresses)))
 
     def vips_on(self, interface: str, vips: Iterable[Vip]) -> List[Vip]:
-        """Filter `vips` down to the ones that belong to an interface."""
         return [vip for vip in vips if name_of(self.interfaces, vip) == interface]
 
     def cannot_serve(self, vips: Iterable[Vip], finding: Finding) -> Finding:

@@ -25,7 +25,6 @@ def probe_failure(subject: str, reason: object) -> Finding:
 
 
 def examine(node: ExaminedNode) -> Iterator[Finding]:
-    """Report how the router's nftables table and routes differ from the configuration."""
     routing = routing_of(node.config)
     # Without the interfaces, which could not be read, the expected rules and routes are unknown.
     if not (routing.subnets or routing.sync or routing.aliases) or not node.interfaces:

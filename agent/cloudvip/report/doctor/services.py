@@ -36,7 +36,6 @@ class _Placed(NamedTuple):
 
 
 def examine(node: ExaminedNode) -> Iterator[Finding]:
-    """Report each service as passed, failed or untested."""
     services, commands = list(_placed(node)), node.config.site.get("tests", {})
     yield from _examine_disks(node, services)
     tests = {s.service.unit: _test(node, s, commands[s.service.unit]) for s in services if s.service.unit in commands}
