@@ -5,6 +5,10 @@ The step `create` reserves a private IP for each VIP. It makes the dynamic group
 them move the VIPs, and a network security group for the traffic between them, and switches the source/destination
 check of routers' VNICs off. The step `create_references` makes the reserved public IPs and the route rules.
 
+A new private IP belongs to no VNIC until a node claims it. The dynamic group lists the nodes' instances. The policy
+grants it `VNIC_READ`, `VNIC_ASSIGN`, `VNIC_UNASSIGN`, `PRIVATE_IP_READ` and `PRIVATE_IP_UPDATE`, and more only for
+IPv6, notifications and fencing. The security group also admits the VIPs' `ports`.
+
 The module `oci_cluster` calls the API. For plays of your own, `oci_dynamic_group`, `oci_policy` and `oci_private_ip`
 manage single objects.
 """

@@ -4,6 +4,10 @@
 The plan has the values that the role's tasks and templates read as `__ROLE_plan`. It follows from the model, the role's
 other inputs, and what the node has now. The drift is the difference between the node and the packages, files and units
 that the role lists in its `vars/main.yml`. A role runs its `converge.yml` only if `drift.found` is true.
+
+site.yml plays the roles in this order: the cloud's role, `node`, `firewall`, `vip_agent`, `router`, the engine's role,
+and the cloud's role again for public IPs, routes and deletions. If only VIPs have changed, it leaves out `node` and
+`firewall`, and plays only `config.yml` of `vip_agent` and `vips.yml` of the engine.
 """
 
 from __future__ import annotations

@@ -13,6 +13,10 @@ description:
     nodes, the policy that lets them move the VIPs, and a network security group for the traffic
     between them, and switches the source/destination check of routers' VNICs off. The step
     C(create_references) makes the reserved public IPs and the route rules.
+  - A new private IP belongs to no VNIC until a node claims it. The dynamic group lists the
+    nodes' instances. The policy grants it C(VNIC_READ), C(VNIC_ASSIGN), C(VNIC_UNASSIGN), C(PRIVATE_IP_READ)
+    and C(PRIVATE_IP_UPDATE), and more only for IPv6, notifications and fencing. The security
+    group also admits the VIPs' C(ports).
   - The module C(oci_cluster) calls the API. For plays of your own, C(oci_dynamic_group), C(oci_policy)
     and C(oci_private_ip) manage single objects.
   - Internal to the collection.

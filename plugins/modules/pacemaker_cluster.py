@@ -13,6 +13,11 @@ description:
   - Beside the model, the steps read the inputs of the role C(pacemaker), such as C(pacemaker_properties).
     Only the step C(resources) changes anything. The role's other tasks write corosync.conf
     and start the cluster.
+  - Each VIP group becomes the resource C(cloudvip-GROUP) of the agent C(ocf:cloudvip:vips),
+    with a stickiness of 100, a monitor of the interfaces every 5 s, and one of the cloud every
+    60 s. Constraints prefer the group's preferred node and put unhealthy nodes last. Services,
+    fence devices and alerts are written if the model has them. Resources of removed groups
+    are deleted, and those of other agents stay. C(--check --diff) shows the XML.
   - Internal to the collection.
 options:
   step:

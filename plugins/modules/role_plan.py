@@ -14,6 +14,10 @@ description:
     from the model, the role's other inputs, and what the node has now. The drift is the difference
     between the node and the packages, files and units that the role lists in its C(vars/main.yml).
     A role runs its C(converge.yml) only if C(drift.found) is true.
+  - 'site.yml plays the roles in this order: the cloud''s role, C(node), C(firewall), C(vip_agent),
+    C(router), the engine''s role, and the cloud''s role again for public IPs, routes and deletions.
+    If only VIPs have changed, it leaves out C(node) and C(firewall), and plays only C(config.yml)
+    of C(vip_agent) and C(vips.yml) of the engine.'
   - Internal to the collection.
 options:
   role:

@@ -2,6 +2,7 @@
 - name: Check the node for drift from the role's declared state
   ansible.builtin.import_tasks: plan.yml
 
+# `services` is the engine's traffic between the nodes: UDP 5405-5412 for corosync and TCP 2224 for pcsd, or VRRP, and conntrackd's port on routers.
 - name: Add rules to iptables, nftables or ufw
   cloudvip.ha.packet_filter:
     provider: "{{ firewall_provider }}"

@@ -1,7 +1,8 @@
 ---
 # The packages, files and units that the role installs. Both drift detection and the tasks read these lists.
 
-# These policy files are written only on a node with firewalld.
+# These policy files are written only on a node with firewalld. They admit the other nodes' heartbeat (peers), what a router forwards (forward), and
+# the VIPs' ports (ports). The two policies of bans keep the sources that the owner's zones drop out of the last two.
 __firewall_files:
   - {src: cloudvip-peers.xml.j2, dest: /etc/firewalld/policies/cloudvip-peers.xml, when: "{{ __firewall_has_firewalld }}"}
   - {src: cloudvip-fw-bans.xml.j2, dest: /etc/firewalld/policies/cloudvip-fw-bans.xml, when: "{{ __firewall_has_firewalld }}"}

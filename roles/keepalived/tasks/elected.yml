@@ -1,4 +1,5 @@
 ---
+# keepalived does not manage the VIPs. Each VRRP instance has a marker address on lo instead, and cloudvip-vrrp.service claims the master's VIPs.
 # Give up after 45 s without failing: a node whose health checks fail never becomes master, and another node should then get the group.
 - name: Elected | Wait until this node is master of the groups that it has to serve
   ansible.builtin.command:

@@ -30,6 +30,7 @@
 - name: Install | Create the user that runs the health checks
   ansible.builtin.import_tasks: check_user.yml
 
+# A keepalived that is in use was refused. This file is an example of the package, or belongs to a keepalived that its owner has disabled.
 - name: Install | Copy a keepalived.conf that this role has not written to keepalived.conf.dist
   ansible.builtin.copy:
     src: /etc/keepalived/keepalived.conf

@@ -33,6 +33,7 @@
     state: restarted
   when:
     - __pacemaker_quorum_device | length > 0
+    # False while the cluster has quorum only with the device's vote.
     - __pacemaker_plan.may_restart_qdevice
     - __pacemaker_state.services['corosync-qdevice'].state == 'active'
   listen: Pacemaker | Reload corosync

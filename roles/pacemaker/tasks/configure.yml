@@ -1,4 +1,5 @@
 ---
+# A cluster of somebody else was refused, so this file is not in use, like the example in Debian's package.
 - name: Configure | Copy a corosync.conf that this role has not written to corosync.conf.dist
   ansible.builtin.copy:
     src: /etc/corosync/corosync.conf

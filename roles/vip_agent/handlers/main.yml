@@ -54,4 +54,5 @@
     state: restarted
   when:
     - "'systemd-networkd' in vip_agent_vnic.network_managers"
+    # In a cluster that somebody else has built, nothing is restarted.
     - __vip_agent_plan.has_own_engine

@@ -90,7 +90,9 @@ __vip_agent_network_files:
 
 __vip_agent_users: "{{ ['cloudvip-notify'] if __vip_agent_plan.has_hooks else [] }}"
 
-# The units to enable and start. `cloud_units` are the cloud's own, such as the timer that renews the OCI token.
+# The units to enable and start. `cloud_units` are the cloud's own, which is cloudvip-token.timer in Oracle Cloud and AWS. `shutdown_units` is
+# cloudvip-shutdown.service, unless somebody else owns the cluster. cloudvip-history.path also starts cloudvip-notify.path, and
+# cloudvip-farewell.service, which records the last events at shutdown.
 __vip_agent_units: >-
   {{ ['cloudvip-history.path'] + __vip_agent_plan.shutdown_units + __vip_agent_plan.cloud_units
      + (['cloudvip-metrics.timer'] if vip_agent_metrics | bool else []) }}
