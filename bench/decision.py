@@ -19,6 +19,7 @@ _SETTLE = "crm_resource --wait --timeout=60s"
 # Seconds: Pacemaker's monitor interval, and a round of the health service.
 _MONITOR_SECONDS, _ROUND_SECONDS = 5, 2
 _AGENT = "OCF_ROOT=/usr/lib/ocf OCF_RESKEY_group=main /usr/lib/ocf/resource.d/cloudvip/vips"
+_UNTIL_RECORDED = 'while [ "$(ls /run/cloudvip/events)" ] || pgrep -f "cloudvip histor[y]" >&2; do sleep 0.05; done'
 
 
 def claim(site: Site) -> float:
@@ -27,8 +28,8 @@ def claim(site: Site) -> float:
     Raises BenchError.
     """
     timed = f"began=$(date +%s%N) && {_AGENT} start >&2 && echo $(($(date +%s%N) - began))"
-    # The stop wakes the health and history services. In a takeover that happens on another node, so let them finish.
-    return int(site.run(f"{_AGENT} stop >&2 && sleep 1 && {timed}")) / 1e6
+    # The stop wakes the history service. In a takeover that happens on another node, so let it finish.
+    return int(site.run(f"{_AGENT} stop >&2 && {_UNTIL_RECORDED} && {timed}")) / 1e6
 
 
 def monitor(site: Site) -> float:

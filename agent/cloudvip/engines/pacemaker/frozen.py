@@ -12,7 +12,6 @@ from cloudvip.base.config import ConfigError
 from cloudvip.core.mover import Mover
 from cloudvip.engines.pacemaker.properties import cluster_property
 
-_VOTES = ["corosync-quorumtool", "-s"]
 _SECONDS = 1.0
 
 
@@ -20,20 +19,17 @@ def is_frozen(mover: Mover) -> bool:
     """Return whether this node is known to be frozen. In a cluster of somebody else, that is left to its owner."""
     try:
         config = mover.config()
-        site = config.site
-        if config.has_foreign_engine or not (len(site.get("addresses") or ()) > 2 or site.get("quorum_device")):
+        nodes = len(config.site.get("addresses") or ())
+        if config.has_foreign_engine or not (nodes > 2 or config.site.get("quorum_device")):
             return False
-        return _lacks_quorum() and cluster_property("no-quorum-policy") == "freeze"
+        return _lacks_quorum(nodes) and cluster_property("no-quorum-policy") == "freeze"
     except (ConfigError, process.ProcessError):
         return False
 
 
-def _lacks_quorum() -> bool:
-    # A takeover waits for this, and run() is the faster one. It fails without quorum, but also for other reasons.
-    try:
-        process.run(_VOTES, timeout=_SECONDS)
-    except process.TimedOutError:
+def _lacks_quorum(nodes: int) -> bool:
+    # A takeover waits for this. The list of members takes 6 ms, and corosync-quorumtool over 20.
+    if 2 * process.run(["corosync-cmapctl", "runtime.members."], timeout=_SECONDS).count(b"= joined") > nodes:
         return False
-    except process.ProcessError:
-        return bool(re.search(r"(?m)^Quorate:\s+No", process.run_unchecked(_VOTES, b"", _SECONDS)[1]))
-    return False
+    _status, votes = process.run_unchecked(["corosync-quorumtool", "-s"], b"", _SECONDS)
+    return bool(re.search(r"(?m)^Quorate:\s+No", votes))

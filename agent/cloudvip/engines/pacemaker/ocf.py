@@ -130,6 +130,7 @@ def _alternated(state: State, name: str, action: str, interval: str, code: int) 
 
 def _start(mover: Mover, group: str, environment: Mapping[str, str]) -> Result:
     seconds = _seconds(environment, 60)
+    crash.start_thread(partial(_load_driver, mover))
     # Even without quorum, Pacemaker restarts a running resource, or moves it within its part of the cluster.
     if mover.is_frozen():
         return Result(Outcome.FAILED, "the cluster has no quorum, so other nodes may serve the group")
@@ -161,6 +162,12 @@ def _start(mover: Mover, group: str, environment: Mapping[str, str]) -> Result:
         prepare_start(mover, group, environment.get("OCF_RESOURCE_INSTANCE", ""))
         patience = seconds
     return mover.claim(group, seconds, _unreachable_nodes, engine_knows=engine_knows, patience=patience)
+
+
+def _load_driver(mover: Mover) -> None:
+    """Import the cloud's driver while the quorum and the checks are awaited. The claim reports any error."""
+    with contextlib.suppress(ConfigError, OSError):
+        mover.cloud(mover.config())
 
 
 def _is_frozen(mover: Mover) -> bool:

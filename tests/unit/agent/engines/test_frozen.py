@@ -13,16 +13,19 @@ ADDRESSES = {"vr1": "192.0.2.1", "vr2": "192.0.2.2", "vr3": "192.0.2.3"}
 AUDIT = {"OCF_RESKEY_CRM_meta_interval": "60000", "OCF_CHECK_LEVEL": "10"}
 
 
+def members(*states):
+    return "".join(f"runtime.members.{n}.status (str) = {state}\n" for n, state in enumerate(states, 1))
+
+
 @pytest.fixture
 def shown(holder, monkeypatch):
     """The outputs of the cluster's tools on the last of three nodes."""
-    shown = {"corosync-quorumtool": "Quorate:          No", "crm_attribute": "freeze", "corosync-cmapctl": ""}
+    shown = {"corosync-quorumtool": "Quorate:          No", "crm_attribute": "freeze"}
+    shown["corosync-cmapctl"] = members("joined", "left", "left")
     shown["crm_node"] = "1 vr1 member\n2 vr2 lost\n3 vr3 lost"
     others = process.run
 
     def run(argv, *arguments, **options):
-        if argv[0] == "corosync-quorumtool" and "Yes" not in shown[argv[0]]:
-            raise process.ProcessError("failed with status 2")
         return shown[argv[0]].encode() if argv[0] in shown else others(argv, *arguments, **options)
 
     monkeypatch.setattr(process, "run", run)
@@ -41,6 +44,7 @@ def has_claimed(bench):
 
 
 NOT_FROZEN = [{"corosync-quorumtool": "Quorate: Yes"}, {"corosync-quorumtool": "crashed"}, {"crm_attribute": "ignore"}]
+NOT_FROZEN += [{"corosync-cmapctl": members("joined", "joined", "left")}]
 
 
 @pytest.mark.parametrize("change", [{}, *NOT_FROZEN])

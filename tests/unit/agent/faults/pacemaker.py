@@ -48,10 +48,8 @@ class Pacemaker:
         case = cluster.case
         model |= {"nodes": case.nodes, "exclusive": case.cloud == "oci", "services": case.served}
         self._policy = resources.no_quorum_policy(model, False)
-        cluster.commands |= {"crm_attribute": lambda *_: self._policy.encode(), "corosync-quorumtool": self._votes}
-        cluster.patch(
-            "base.process.run_unchecked", lambda *_: (2, "Quorate: No" * (cluster.current() in self._resources))
-        )
+        cluster.commands["crm_attribute"] = lambda *_: self._policy.encode()
+        cluster.patch("base.process.run_unchecked", self._votes)
 
     def boot(self, node):
         def join():
@@ -177,10 +175,8 @@ class Pacemaker:
             self._reschedule()
         return b""
 
-    def _votes(self, _argv, _data):
-        if not self.has_quorum(self._view()):
-            raise ProcessError("corosync-quorumtool failed with status 2")
-        return b"Quorate: Yes"
+    def _votes(self, *_):
+        return (0, "Quorate: Yes") if self.has_quorum(self._view()) else (2, "Quorate: No")
 
     def _crm_node(self, _argv, _data):
         members = self._view()
@@ -189,7 +185,9 @@ class Pacemaker:
 
     def _corosync_cmapctl(self, _argv, _data):
         counts = ((peer.name, count) for (node, peer), count in self._joins.items() if node is self._cluster.current())
-        return "".join(f"runtime.members.{name[1]}.join_count (u32) = {count}\n" for name, count in counts).encode()
+        lines = [f"runtime.members.{name[1]}.join_count (u32) = {count}" for name, count in counts]
+        lines += [f"runtime.members.{node.name[1]}.status (str) = joined" for node in self._view()]
+        return "\n".join(lines).encode()
 
     def _cibadmin(self, argv, _data):
         self._view()
