@@ -21,9 +21,9 @@
     - name: Lock the cluster, and run the preflight checks
       ansible.builtin.import_tasks: tasks/preflight.yml
 
-    - name: Skip clusters without PODs
+    - name: Skip clusters without PODs, and clusters with a failed node
       ansible.builtin.meta: end_host
-      when: cloudvip_pods | default([]) is falsy and cloudvip_generated_pods | default([]) is falsy
+      when: (cloudvip_pods | default([]) is falsy and cloudvip_generated_pods | default([]) is falsy) or not __cloudvip_all_nodes_in_play
 
     # This task comes after all checks, because it changes the cloud. Until here, the model contains predicted interfaces for new PODs.
     - name: Attach network interfaces for new PODs
@@ -34,12 +34,10 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
-    - name: Use only the first node of each cluster
-      ansible.builtin.import_tasks: tasks/first_node_only.yml
-
-    - name: Skip clusters that use no cloud API
+    # Ending the other hosts is faster than a `when` on each task: Ansible forks a worker for every skipped task, but none for `meta`.
+    - name: Use only the first node of each cluster that has a cloud API and no failed node
       ansible.builtin.meta: end_host
-      when: not __cloudvip_cloud.role
+      when: inventory_hostname != cloudvip_present_nodes | first or not __cloudvip_cloud.role or not __cloudvip_all_nodes_in_play
 
     # The role checks the cloud first, and fails before creating anything if another resource uses a VIP's address.
     - name: Reserve the VIPs in the cloud, and permit the nodes to move them
@@ -70,25 +68,20 @@
     node_keep_settings: true
     firewall_keep_open: true
   tasks:
-    - name: Skip clusters with a failed node
-      ansible.builtin.import_tasks: tasks/skip_failed_clusters.yml
-
     - name: Detect each role's drift on the node
       cloudvip.ha.run_plan:
         step: survey
         model: "{{ cloudvip_model }}"
       register: run_survey
+      when: __cloudvip_all_nodes_in_play
 
-    - name: Skip clusters with a failed node
-      ansible.builtin.import_tasks: tasks/skip_failed_clusters.yml
-
-    - name: Choose the roles to run for each cluster
+    - name: Choose the roles to run for each cluster that has no failed node
       cloudvip.ha.run_plan:
         step: choose
       register: run_plan
       run_once: true
 
-    - name: Skip clusters that need no changes
+    - name: Skip clusters that have no role to run
       ansible.builtin.meta: end_host
       when: inventory_hostname not in run_plan.roles
 
@@ -100,8 +93,9 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
-    - name: Use only the first node of each cluster
-      ansible.builtin.import_tasks: tasks/first_node_only.yml
+    - name: Use only the first node of each cluster that has no failed node
+      ansible.builtin.meta: end_host
+      when: inventory_hostname != cloudvip_present_nodes | first or not __cloudvip_all_nodes_in_play
 
     # The cloud accepts public IPs and routes only for addresses that are assigned to an interface, so this comes after the engine has started.
     - name: Create the VIPs' public IPs and routes
@@ -136,12 +130,9 @@
   gather_facts: false
   become: true
   tasks:
-    - name: Skip clusters with a failed node
-      ansible.builtin.import_tasks: tasks/skip_failed_clusters.yml
-
-    - name: Skip nodes without cloudvip_oci_cli, and nodes in other clouds
+    - name: Skip nodes without cloudvip_oci_cli, nodes in other clouds, and clusters with a failed node
       ansible.builtin.meta: end_host
-      when: not cloudvip_oci_cli | default(false) | bool or 'oci_cli' not in __cloudvip_cloud.switches
+      when: not cloudvip_oci_cli | default(false) | bool or 'oci_cli' not in __cloudvip_cloud.switches or not __cloudvip_all_nodes_in_play
 
     - name: Install the CLI, or warn of the failure
       block:

@@ -143,8 +143,13 @@
   force_handlers: true
   become: true
   tasks:
-    - name: Renew the lock, and stop if the run has lost it
-      ansible.builtin.import_tasks: tasks/next_phase.yml
+    - name: Renew the lock
+      ansible.builtin.import_tasks: tasks/lock.yml
+      vars:
+        lock_state: renewed
+
+    - name: Stop if the run has lost the lock
+      ansible.builtin.import_tasks: tasks/skip_failed_clusters.yml
 
     - name: Remove everything that site.yml has set up on the node
       ansible.builtin.import_tasks: tasks/uninstall.yml

@@ -6,6 +6,9 @@ cloudvip_nodes: "{{ groups[group_names | cloudvip.ha.cluster_of(groups, hostvars
 # The cluster's nodes without those in cloudvip_absent_nodes. That list is parsed with a regex, because `-e` passes it as a string.
 cloudvip_wanted_nodes: "{{ cloudvip_nodes | reject('in', cloudvip_absent_nodes | default('', true) | regex_findall('[A-Za-z0-9_.-]+')) }}"
 
+# The condition of a step that must not begin after a node of the cluster has failed. It is false on absent nodes, and once a play has ended a peer.
+__cloudvip_all_nodes_in_play: "{{ inventory_hostname in cloudvip_present_nodes and cloudvip_present_nodes is subset(ansible_play_hosts) }}"
+
 # The properties of the cluster's cloud that the playbooks read, such as the name of its role.
 __cloudvip_cloud: "{{ cloudvip_cloud | default('') | cloudvip.ha.cloud_record }}"
 

@@ -21,3 +21,6 @@
     tasks_from: remove
     rolespec_validate: false
   when: ansible_facts['cloudvip_vnic'].site.routing | default(false) and cloudvip_model.routing is undefined
+
+- name: Run the pending handlers
+  ansible.builtin.meta: flush_handlers

@@ -19,15 +19,13 @@
     cloudvip_nodes: "{{ cloudvip_nodes }}"
     cloudvip_present_nodes: "{{ cloudvip_wanted_nodes }}"
 
-- name: Skip the node that remove_node.yml is removing
-  ansible.builtin.meta: end_host
-  when: inventory_hostname not in cloudvip_nodes
-
+# The node that remove_node.yml is removing is no longer in cloudvip_nodes, and may be dead.
 - name: Validate the cluster's and the roles' variables, and gather the nodes' interfaces
   ansible.builtin.import_role:
     name: cloudvip.ha.node
     tasks_from: preflight
     rolespec_validate: false
+  when: inventory_hostname in cloudvip_nodes
 
 - name: Match the VIPs to the nodes' interfaces, and build the model
   ansible.builtin.import_role:

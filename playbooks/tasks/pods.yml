@@ -1,7 +1,4 @@
 ---
-- name: Skip clusters with a failed node
-  ansible.builtin.import_tasks: skip_failed_clusters.yml
-
 - name: Attach the interfaces of new PODs
   ansible.builtin.include_role:
     name: cloudvip.ha.{{ __cloudvip_cloud.role }}

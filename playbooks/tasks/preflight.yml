@@ -1,7 +1,4 @@
 ---
-- name: Skip clusters with a failed node
-  ansible.builtin.import_tasks: skip_failed_clusters.yml
-
 - name: Store the model as a fact of each node
   ansible.builtin.import_tasks: store_model.yml
 
@@ -9,6 +6,7 @@
   ansible.builtin.import_tasks: lock.yml
   vars:
     lock_state: taken
+  when: __cloudvip_all_nodes_in_play
 
 - name: Check that the configured hooks, elector, routes, kernel modules and addresses can work on the node
   cloudvip.ha.preflight:
@@ -18,9 +16,6 @@
   register: run_refusals
   become: true
 
-- name: Skip clusters with a failed node
-  ansible.builtin.import_tasks: skip_failed_clusters.yml
-
 - name: Run the roles' preflight checks
   ansible.builtin.include_role:
     name: cloudvip.ha.{{ preflight_entry.role }}
@@ -28,7 +23,9 @@
     rolespec_validate: false
     apply:
       become: true
+      when: __cloudvip_all_nodes_in_play
   loop: "{{ run_refusals.entry_points }}"
   loop_control:
     loop_var: preflight_entry
     label: "{{ preflight_entry.role }} {{ preflight_entry.entry }}"
+  when: __cloudvip_all_nodes_in_play

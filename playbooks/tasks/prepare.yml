@@ -44,3 +44,6 @@
     tasks_from: prepare
     rolespec_validate: false
   when: cloudvip_model.routing is defined
+
+- name: Run the pending handlers
+  ansible.builtin.meta: flush_handlers

@@ -2,4 +2,4 @@
 # Change a cluster only while all of its nodes are still in the play, except those in cloudvip_absent_nodes. Other clusters continue.
 - name: Skip absent nodes, and clusters with a failed node
   ansible.builtin.meta: end_host
-  when: inventory_hostname not in cloudvip_present_nodes or cloudvip_present_nodes is not subset(ansible_play_hosts)
+  when: not __cloudvip_all_nodes_in_play

@@ -10,6 +10,9 @@ version_added: 0.9.0
 author: The cloudvip authors (!UNKNOWN)
 description:
   - Nothing is changed.
+  - 'The step C(choose) reads three variables of each host: C(cloudvip_model), C(cloudvip_present_nodes),
+    and C(run_survey), in which the host has registered the step C(survey). It gives no roles
+    to a cluster with a failed node.'
   - Internal to the collection.
 options:
   step:

@@ -33,7 +33,8 @@ class KeepalivedPlanner(RolePlanner):
 
     def plan(self) -> dict[str, Any]:
         """Return the VRRP instances, based on the keepalived features and the status that every node has registered."""
-        nodes = {node: self.task.hostvars[node] for node in self.internal("present_nodes")}
+        # A failed node has registered nothing. The role then applies this plan on no node.
+        nodes = {node: self.task.hostvars[node] for node in self.task.in_play(self.internal("present_nodes"))}
         answers = {node: variables.get("__keepalived_status", {}).get("stdout") for node, variables in nodes.items()}
         statuses = {node: json.loads(answer) for node, answer in answers.items() if answer}
         return self._plan([variables["__keepalived_features"] for variables in nodes.values()], statuses)

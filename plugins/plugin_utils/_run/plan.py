@@ -25,6 +25,8 @@ def plan_run(task: Action) -> dict[str, Any]:
 
     Return the `roles` to run on each node of a cluster that needs changes, the nodes that take the `short_path`
     because only VIPs differ, those that are `losing_zones` of firewalld, and the `cluster_changes` for the summary.
+    Absent nodes, and all nodes of a cluster with a failed node, get no roles.
+    If no cluster is left, the task counts as skipped.
     """
     short_path: list[str] = []
     losing_zones: list[str] = []
@@ -32,8 +34,12 @@ def plan_run(task: Action) -> dict[str, Any]:
     for host in task.variables["ansible_play_hosts"]:
         if host in seen:
             continue
-        model = task.variable_of(host, "cloudvip_model")
-        nodes = {node: task.hostvars[node] for node in task.in_play(model["nodes"])}
+        variables = task.hostvars[host]
+        present = list(variables["cloudvip_present_nodes"])
+        if host not in present or task.in_play(present) != present:
+            continue
+        model = variables["cloudvip_model"]
+        nodes = {node: task.hostvars[node] for node in model["nodes"] if node in present}
         seen.update(nodes)
         facts = facts_of(list(nodes), nodes, {})
         if len(nodes) == len(model["nodes"]):
@@ -48,6 +54,8 @@ def plan_run(task: Action) -> dict[str, Any]:
             if only_vips_differ(model, surveys, facts_of(model["nodes"], task.hostvars, {})):
                 short_path += nodes
     plan = {"roles": work, "short_path": short_path, "losing_zones": losing_zones, "cluster_changes": lines}
+    if not seen:
+        return {**plan, "skipped": True}
     return {**plan, "warnings": warnings} if warnings else plan
 
 

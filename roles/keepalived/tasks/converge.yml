@@ -32,10 +32,6 @@
 - name: Converge | Make each group's current holder or preferred node its first VRRP master
   ansible.builtin.import_tasks: first_masters.yml
 
-- name: Converge | Skip clusters with a failed node
-  ansible.builtin.meta: end_host
-  when: __keepalived_present_nodes is not subset(ansible_play_hosts)
-
 - name: Converge | Configure and start keepalived
   ansible.builtin.import_tasks: start.yml
 

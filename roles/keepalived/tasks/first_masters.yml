@@ -23,6 +23,10 @@
 - name: First_masters | Plan the VRRP instances for the installed keepalived, and choose each group's first master
   ansible.builtin.import_tasks: plan.yml
 
+- name: First_masters | Skip clusters with a failed node
+  ansible.builtin.meta: end_host
+  when: __keepalived_present_nodes is not subset(ansible_play_hosts)
+
 - name: First_masters | Start keepalived on the nodes that should become the first master of a group
   when: __keepalived_plan.first_instances | length > 0 and not __keepalived_plan.drift.is_out_of_service
   vars:

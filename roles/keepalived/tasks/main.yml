@@ -8,6 +8,10 @@
 - name: Plan the node's keepalived configuration
   ansible.builtin.import_tasks: plan.yml
 
+- name: Skip clusters with a failed node
+  ansible.builtin.meta: end_host
+  when: __keepalived_present_nodes is not subset(ansible_play_hosts)
+
 - name: Let keepalived reach cloudvip-vrrp.service and run the health checks under SELinux
   ansible.builtin.import_tasks: selinux.yml
 

@@ -4,16 +4,8 @@
     keywords: "{{ __keepalived_keywords }}"
   register: __keepalived_features
 
-- name: Plan | Skip clusters with a failed node
-  ansible.builtin.meta: end_host
-  when: __keepalived_present_nodes is not subset(ansible_play_hosts)
-
 - name: Plan | Plan the VRRP instances, and check the node for drift
   cloudvip.ha.role_plan:
     role: keepalived
     model: "{{ keepalived_model }}"
   register: __keepalived_plan
-
-- name: Plan | Skip clusters with a failed node
-  ansible.builtin.meta: end_host
-  when: __keepalived_present_nodes is not subset(ansible_play_hosts)

@@ -5,9 +5,9 @@
   register: __node_cluster_nodes
   become: true
 
-- name: Fit | Skip absent nodes, and clusters with a failed node
+- name: Fit | Skip absent and leaving nodes, and clusters with a failed node
   ansible.builtin.meta: end_host
-  when: inventory_hostname in node_absent_nodes or __node_present_nodes is not subset(ansible_play_hosts)
+  when: inventory_hostname not in __node_present_nodes or __node_present_nodes is not subset(ansible_play_hosts)
 
 # The playbook's next step attaches the interfaces of PODs, which changes the cloud. Find all other input errors before that.
 - name: Fit | Validate the VIPs against the nodes' interfaces and the other clusters

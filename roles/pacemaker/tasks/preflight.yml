@@ -8,7 +8,3 @@
     model: "{{ pacemaker_model }}"
   register: __pacemaker_plan
   become: true
-
-- name: Preflight | Skip clusters with a failed node
-  ansible.builtin.meta: end_host
-  when: __pacemaker_present_nodes is not subset(ansible_play_hosts)

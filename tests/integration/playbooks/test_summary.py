@@ -41,6 +41,7 @@ def test_the_summary_lists_changed_settings_after_a_success_and_changed_tasks_af
     survey = {"work": {"node": ["the node is new"]}, "outdated": [], "needs_full_path": True}
     tasks = [
         {"set_fact": {"cloudvip_model": {**MODEL, "nodes": ["a"], "fencing": "oci"}, "run_survey": survey}},
+        {"set_fact": {"cloudvip_present_nodes": ["a"]}},
         {"cloudvip.ha.run_plan": {"step": "choose"}},
         change("Guard | Restart the guard", delegate_to="b", run_once=True),
         {"ansible.builtin.debug": {"msg": "The result"}, "run_once": True},

@@ -146,6 +146,15 @@ def test_a_vip_group_without_a_holder_starts_on_its_preferred_node(nodes: Nodes)
     assert {f"{name} systemctl start cloudvip-vrrp.service" for name in NAMES} <= set(starts)
 
 
+@pytest.mark.parametrize("entry", ["vips", "main"])
+def test_no_node_is_changed_after_a_peer_has_left_the_play(nodes: Nodes, entry: str) -> None:
+    members = [*NAMES, "failed"]
+
+    good, changed, output = nodes.play("keepalived", entry, keepalived_nodes=members, keepalived_model=model(main=None))
+
+    assert (good, changed, nodes.calls()) == (True, 0, []), output
+
+
 def test_retire_stops_cloudvip_vrrp_on_all_nodes_before_it_stops_keepalived(nodes: Nodes) -> None:
     nodes.run("cloudvip-vrrp.service", "keepalived.service")
     for name in NAMES:

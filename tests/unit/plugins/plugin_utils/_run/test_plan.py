@@ -6,10 +6,10 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.site import site
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles import PLANNERS
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._run.plan import only_vips_differ, roles_with_work
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._run.plan import only_vips_differ, plan_run, roles_with_work
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._run.survey import find_work
 
-from tests.unit.plugins.action.acting import said
+from tests.unit.plugins.action.acting import action, said
 from tests.unit.plugins.plugin_utils._reports.test_verdict import node
 
 VIP = {"address": "192.0.2.50", "bindings": {name: {"vnic_id": name} for name in ("n1", "n2")}}
@@ -40,6 +40,25 @@ def surveyed(work=(), outdated=(), claimed_revision="r1", **more):
 )
 def test_a_run_skips_all_roles_only_if_no_node_has_drifted_and_the_cluster_is_healthy(holder, standby, roles):
     assert roles_with_work(MODEL, {"n1": surveyed(holds=True, **holder), "n2": surveyed(**standby)}) == roles
+
+
+@pytest.mark.parametrize(("present", "planned"), [(["n1", "n2"], []), (["n1"], ["n1"]), (["n2"], [])])
+def test_a_cluster_gets_no_roles_if_a_node_has_failed_unless_that_node_is_listed_as_absent(
+    monkeypatch, present, planned
+):
+    monkeypatch.setattr(f"{plan_run.__module__}.changes", lambda *_: [])
+    monkeypatch.setattr(f"{plan_run.__module__}.reboot_warnings", lambda *_: [])
+    monkeypatch.setattr(f"{plan_run.__module__}.loses_zones", lambda *_: False)
+    survey = {**surveyed(work=ALL), "needs_full_path": True}
+    task = action(monkeypatch, None)
+    task.variables["ansible_play_hosts"] = ["n1", "m1", "m2"]
+    task.variables["hostvars"] = {
+        name: {"cloudvip_model": {**MODEL, "nodes": nodes}, "cloudvip_present_nodes": wanted, "run_survey": survey}
+        for nodes, wanted in ((["n1", "n2"], present), (["m1", "m2"], ["m1", "m2"]))
+        for name in nodes
+    }
+
+    assert list(plan_run(task)["roles"]) == [*planned, "m1", "m2"]
 
 
 CONFIG = "/etc/cloudvip/config.json differs"
