@@ -1,8 +1,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Check the inventory, and build the model of a cluster.
 
-The model is the checked description of a cluster, which every role reads. The inputs are the variables of the role
-`node`, such as `node_vips`, and the nodes' facts. Nothing is changed.
+The model is the checked description of a cluster, which every role reads. Nothing is changed.
+
+The VIPs and the settings are not options, because the action has to check them as the inventory has them, and to
+compare them between the nodes. It reads them from the variables `node_vips`, `node_engine`, `node_checks` and so on of
+the role `node`, which default to the inventory's `cloudvip_vips`, `cloudvip_engine` and `cloudvip_checks`. It also
+reads each node's fact `cloudvip_vnic`, which the step `identify_node` gathers at the metadata URL that the
+variables name. The steps `check_inventory` and `check_input` read the whole inventory: its files, groups and
+variables.
 """
 
 from __future__ import annotations
@@ -30,6 +36,15 @@ STEPS: Steps = {
 
 
 class ActionModule(StepAction):
-    """Runs one of the steps."""
+    """Runs one of the steps.
+
+    :param cluster: the cluster's name
+    :param absent: the nodes that are down, and that the run leaves out
+    :param cloud: the cluster's cloud, as in `cloudvip_cloud`
+    :param engine: the cluster's engine, as in `cloudvip_engine`
+    :param leaving: the node that this run removes from the cluster
+    :param compared: the variable in which each cluster's first node has registered the result of `compare_nodes`
+    :param tears_down: whether this run removes the whole cluster, so that the inventory may omit what the nodes run
+    """
 
     steps = STEPS

@@ -1,8 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Compare a node's keepalived.conf and running VRRP instances with the wanted ones.
 
-The inputs are the variables of the role `keepalived`. Nothing is changed: the role's other tasks write the file and
-reload keepalived.
+Nothing is changed: the other tasks of the role `keepalived` write the file and reload keepalived.
 """
 
 from __future__ import annotations

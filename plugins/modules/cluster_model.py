@@ -9,9 +9,14 @@ short_description: Check the inventory, and build the model of a cluster (intern
 version_added: 0.9.0
 author: The cloudvip authors (!UNKNOWN)
 description:
-  - The model is the checked description of a cluster, which every role reads. The inputs are
-    the variables of the role C(node), such as C(node_vips), and the nodes' facts. Nothing is
-    changed.
+  - The model is the checked description of a cluster, which every role reads. Nothing is changed.
+  - 'The VIPs and the settings are not options, because the action has to check them as the
+    inventory has them, and to compare them between the nodes. It reads them from the variables
+    C(node_vips), C(node_engine), C(node_checks) and so on of the role C(node), which default
+    to the inventory''s C(cloudvip_vips), C(cloudvip_engine) and C(cloudvip_checks). It also
+    reads each node''s fact C(cloudvip_vnic), which the step C(identify_node) gathers at the
+    metadata URL that the variables name. The steps C(check_inventory) and C(check_input) read
+    the whole inventory: its files, groups and variables.'
   - Internal to the collection.
 options:
   step:
@@ -31,10 +36,44 @@ options:
         with other clusters.
       build: Return the model with the real interfaces, after those of new PODs have been attached.
       build_running: Return the model of the configuration that the nodes already have.
+  cluster:
+    description: The cluster's name.
+    type: str
+  nodes:
+    description: The nodes of the cluster.
+    type: list
+    elements: str
+  absent:
+    description: The nodes that are down, and that the run leaves out. For V(check_input), V(identify_node),
+      V(compare_nodes).
+    type: list
+    elements: str
+  cloud:
+    description: The cluster's cloud, as in C(cloudvip_cloud). For V(identify_node).
+    type: str
+  engine:
+    description: The cluster's engine, as in C(cloudvip_engine). For V(compare_nodes).
+    type: str
+  leaving:
+    description: The node that this run removes from the cluster. For V(compare_nodes).
+    type: str
+  compared:
+    description: The variable in which each cluster's first node has registered the result of
+      C(compare_nodes). For V(predict), V(build).
+    type: str
+  tears_down:
+    description: Whether this run removes the whole cluster, so that the inventory may omit
+      what the nodes run. For V(predict).
+    type: bool
 """
 
 EXAMPLES = r"""
 - name: Refuse a cluster if a node is unreachable, or is listed as absent but is running
   cloudvip.ha.cluster_model:
     step: compare_nodes
+    cluster: '{{ node_cluster }}'
+    nodes: '{{ node_nodes }}'
+    absent: '{{ node_absent_nodes }}'
+    engine: '{{ node_engine }}'
+    leaving: '{{ node_leaving_node }}'
 """

@@ -10,8 +10,8 @@ short_description: Compare a node's keepalived.conf and running VRRP instances w
 version_added: 0.9.0
 author: The cloudvip authors (!UNKNOWN)
 description:
-  - 'The inputs are the variables of the role C(keepalived). Nothing is changed: the role''s
-    other tasks write the file and reload keepalived.'
+  - 'Nothing is changed: the other tasks of the role C(keepalived) write the file and reload
+    keepalived.'
   - Internal to the collection.
 options:
   step:
@@ -26,10 +26,41 @@ options:
         too.
       transition: Return the steps in which the node's running keepalived gets the planned VRRP
         instances.
+  conf:
+    description: The path of keepalived.conf on the node.
+    type: str
+    required: true
+  consumer:
+    description: The path of the unit file cloudvip-vrrp.service, which only this role writes.
+      For V(preflight), V(refuse_foreign).
+    type: str
+  model:
+    description: The cluster's model, which the role C(node) builds. For V(preflight), V(transition).
+    type: dict
+  former:
+    description: The addresses of each VIP group that the node has now. With C(model), the step
+      refuses to rename a group for which the user has files in conf.d. For V(preflight).
+    type: dict
+  features:
+    description: Each node's result of the module C(keepalived_features). For V(transition).
+    type: list
+    elements: dict
+  advert_int:
+    description: The seconds between two VRRP advertisements. For V(transition).
+    type: float
+  down_timer_adverts:
+    description: How many advertisements a backup may miss before it becomes master. For V(transition).
+    type: int
+  preempt_delay:
+    description: The seconds after which a preferred node takes its groups back; by default
+      it never does. For V(transition).
+    type: raw
 """
 
 EXAMPLES = r"""
 - name: Refuse to replace a keepalived setup that this role does not manage
   cloudvip.ha.keepalived_instances:
     step: refuse_foreign
+    conf: '{{ __keepalived_conf_path }}'
+    consumer: '{{ __keepalived_consumer_unit }}'
 """

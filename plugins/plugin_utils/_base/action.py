@@ -17,7 +17,6 @@ from typing import Any, ClassVar, Literal, get_args, get_origin, is_typeddict
 
 from ansible.constants import LOCALHOST
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
-from ansible.module_utils.common.validation import check_type_list
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 from ansible.release import __version__
@@ -179,10 +178,6 @@ class Action(ActionBase):
     def variable(self, name: str) -> Any:
         """Return the templated value of a task variable, such as a role's input, or None if it is undefined."""
         return self._templar.template(self.variables.get(name))
-
-    def list_variable(self, name: str) -> list[Any]:
-        """Return a variable as a list, as Ansible converts an argument: text is split at commas."""
-        return list(check_type_list(self.variable(name) or []))
 
     def is_extra_variable(self, name: str) -> bool:
         """Return whether the command line has set a variable, with `-e`."""

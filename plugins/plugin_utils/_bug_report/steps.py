@@ -98,7 +98,8 @@ def review_for_report(task: Action) -> Result:
     result: Result = {}
     try:
         task.load_role("node")
-        cluster, nodes = ClusterInputs(task, _absent_nodes(task)), task.variable("node_nodes")
+        nodes = task.variable("node_nodes")
+        cluster = ClusterInputs(task, str(task.variable("node_cluster")), nodes, _absent_nodes(task))
         if task.in_play(nodes)[:1] != [task.node]:
             return {}
         try:

@@ -6,20 +6,20 @@ from __future__ import annotations
 
 import json
 import math
-from collections.abc import Iterator
-from functools import cached_property, partial
-from pathlib import Path
+from collections.abc import Iterator, Mapping, Sequence
+from functools import partial
 from typing import Any
 
 from .._base.action import Action
+from .._base.paths import ROLES
 from .._base.problems import RefusalError
 from .._base.types import Model
 from .._engines.keepalived import owner
 from .._engines.keepalived.instances import keepalived_first_groups, keepalived_instances
 from .._engines.keepalived.transition import RunningKeepalived, plan_transition
-from .._inventory.inputs import facts_of
 from .role import Result, RolePlanner
 
+_TEMPLATE = ROLES / "keepalived/templates/keepalived.conf.j2"
 # Seconds between keepalived's checks of the consumer.
 _CHECK_INTERVAL = 2
 # Fails unless keepalived runs. Prints the markers of the instances of which it is master, and the agent's claim files.
@@ -27,7 +27,7 @@ _RUNNING = "systemctl is-active --quiet keepalived.service && ip -brief -4 addre
 
 
 class KeepalivedPlanner(RolePlanner):
-    """Plans the VRRP instances, and detects whether this role has written the node's keepalived.conf."""
+    """Plans the VRRP instances."""
 
     name = "keepalived"
 
@@ -48,28 +48,10 @@ class KeepalivedPlanner(RolePlanner):
         )
         return self._plan([features], {})
 
-    def transition(self) -> Result:
-        """Return the steps from the running keepalived's instances to the planned ones: see `plan_transition`."""
-        answer = self.task.command(["sh", "-c", _RUNNING])
-        if answer["rc"] != 0 or self.task.check_mode:
-            return {"needs_steps": False, "held": [], "first": [], "second": []}
-        words = answer["stdout"].split()
-        claimed = [group["name"] for group in self.model["groups"] if f"claimed-{group['name']}.json" in words]
-        features = [self.task.variable_of(node, "__keepalived_features") for node in self.internal("present_nodes")]
-        running = RunningKeepalived(self.conf, words, claimed)
-        return plan_transition(self.model, running, partial(self._instances, features))
-
-    def _instances(self, features: list[dict[str, Any]], model: Model) -> list[dict[str, Any]]:
-        interval, adverts = float(self.input("advert_int")), int(self.input("down_timer_adverts"))
-        # Ignore nodes without a keepalived version: in check mode, keepalived is not yet installed on a new node.
-        known = [found["keywords"] for found in features if found["version"]]
-        delay = self.input("preempt_delay")
-        return keepalived_instances(model, self.task.node, interval, adverts, None if delay == "" else delay, known)
-
     def _plan(self, features: list[dict[str, Any]], statuses: dict[str, Any]) -> dict[str, Any]:
         task, model = self.task, self.model
         interval, adverts = float(self.input("advert_int")), int(self.input("down_timer_adverts"))
-        instances = self._instances(features, model)
+        instances = _instances(task.node, features, interval, adverts, self.input("preempt_delay"), model)
         first = keepalived_first_groups(model, task.node, statuses)
         directories = ["", *(f"{group['name']}/" for group in model["groups"])]
         # The consumer may hang or be away for 10 s more than the other nodes wait for a silent master.
@@ -95,49 +77,89 @@ class KeepalivedPlanner(RolePlanner):
         self.task.load_role(self.name)
         return bool(self.task.command(["test", "-e", self.internal("consumer_unit")])["rc"] == 0)
 
-    @cached_property
-    def conf(self) -> str:
-        """The content of the node's keepalived.conf, or an empty string if the file is missing."""
-        path = self.internal("conf")["dest"]
-        read = self.task.command(["sh", "-c", 'test ! -e "$1" || cat "$1"', "sh", path])
-        if read["rc"] != 0:
-            raise RefusalError(f"{path} cannot be read: {read['stderr']}")
-        return str(read["stdout"])
 
-    def ownership(self) -> Result:
-        """Return in `is_foreign` whether the node has a keepalived.conf that this role has not written."""
-        return {"is_foreign": bool(self.conf.strip()) and not owner.is_marked(self.conf)}
-
-    def refuse_foreign(self) -> None:
-        """Refuse to replace a keepalived that somebody else has set up."""
-        if not owner.is_marked(self.conf):
-            paths = {"conf": self.internal("conf")["dest"], "consumer": self.internal("consumer_unit")}
-            owner.check_foreign(self.task.module_or_refuse("cloudvip.ha.keepalived_info", paths))
+def _instances(
+    node: str, features: list[dict[str, Any]], interval: float, adverts: int, delay: Any, model: Model
+) -> list[dict[str, Any]]:
+    # Ignore nodes without a keepalived version: in check mode, keepalived is not yet installed on a new node.
+    known = [found["keywords"] for found in features if found["version"]]
+    return keepalived_instances(model, node, interval, adverts, None if delay == "" else delay, known)
 
 
-def plan_keepalived_transition(task: Action) -> Result:
-    """Return the steps in which the node's running keepalived gets the planned VRRP instances."""
-    return KeepalivedPlanner(task).transition()
+def _read(task: Action, path: str) -> str:
+    """Return the content of a file on the node, or an empty string if the file is missing."""
+    read = task.command(["sh", "-c", 'test ! -e "$1" || cat "$1"', "sh", path])
+    if read["rc"] != 0:
+        raise RefusalError(f"{path} cannot be read: {read['stderr']}")
+    return str(read["stdout"])
 
 
-def find_keepalived_owner(task: Action) -> Result:
+def _ownership(text: str) -> Result:
+    return {"is_foreign": bool(text.strip()) and not owner.is_marked(text)}
+
+
+def _read_unless_foreign(task: Action, conf: str, consumer: str) -> str:
+    """Return the content of keepalived.conf. Raises RefusalError if somebody else has set up a keepalived."""
+    if not owner.is_marked(text := _read(task, conf)):
+        owner.check_foreign(task.module_or_refuse("cloudvip.ha.keepalived_info", {"conf": conf, "consumer": consumer}))
+    return text
+
+
+def plan_keepalived_transition(
+    task: Action,
+    *,
+    conf: str,
+    model: Model,
+    features: list[dict[str, Any]],
+    advert_int: float,
+    down_timer_adverts: int,
+    preempt_delay: Any = None,
+) -> Result:
+    """Return the steps in which the node's running keepalived gets the planned VRRP instances.
+
+    :param conf: the path of keepalived.conf on the node
+    :param features: each node's result of the module `keepalived_features`
+    :param advert_int: the seconds between two VRRP advertisements
+    :param down_timer_adverts: how many advertisements a backup may miss before it becomes master
+    :param preempt_delay: the seconds after which a preferred node takes its groups back; by default it never does
+    """
+    answer = task.command(["sh", "-c", _RUNNING])
+    if answer["rc"] != 0 or task.check_mode:
+        return {"needs_steps": False, "held": [], "first": [], "second": []}
+    words = answer["stdout"].split()
+    claimed = [group["name"] for group in model["groups"] if f"claimed-{group['name']}.json" in words]
+    instances = partial(_instances, task.node, features, advert_int, down_timer_adverts, preempt_delay)
+    return plan_transition(model, RunningKeepalived(_read(task, conf), words, claimed), instances)
+
+
+def find_keepalived_owner(task: Action, *, conf: str) -> Result:
     """Return in `is_foreign` whether somebody else has written the node's keepalived.conf."""
-    return KeepalivedPlanner(task).ownership()
+    return _ownership(_read(task, conf))
 
 
-def refuse_foreign_keepalived(task: Action) -> Result:
-    """Refuse a keepalived that somebody else has set up. Return `is_foreign` too."""
-    role = KeepalivedPlanner(task)
-    role.refuse_foreign()
-    return role.ownership()
+def refuse_foreign_keepalived(task: Action, *, conf: str, consumer: str) -> Result:
+    """Refuse a keepalived that somebody else has set up. Return `is_foreign` too.
+
+    :param consumer: the path of the unit file cloudvip-vrrp.service, which only this role writes
+    """
+    return _ownership(_read_unless_foreign(task, conf, consumer))
 
 
-def preflight_keepalived(task: Action) -> Result:
-    """Refuse a foreign keepalived, and refuse to overwrite lines that were added to keepalived.conf by hand."""
-    role = KeepalivedPlanner(task)
-    role.refuse_foreign()
-    template = Path(task.variables["role_path"], "templates", "keepalived.conf.j2")
-    owner.check_added_lines(task.node, role.conf, template.read_text(encoding="utf-8"))
-    if former := facts_of([task.node], task.hostvars, {})[task.node].get("site", {}).get("groups"):
-        owner.check_renamed_groups(task, role.model, former)
-    return role.ownership()
+def preflight_keepalived(
+    task: Action,
+    *,
+    conf: str,
+    consumer: str,
+    model: Model | None = None,
+    former: Mapping[str, Sequence[str]] | None = None,
+) -> Result:
+    """Refuse a foreign keepalived, and refuse to overwrite lines that were added to keepalived.conf by hand.
+
+    :param former: the addresses of each VIP group that the node has now. With `model`, the step refuses to rename a
+        group for which the user has files in conf.d
+    """
+    text = _read_unless_foreign(task, conf, consumer)
+    owner.check_added_lines(task.node, text, _TEMPLATE.read_text(encoding="utf-8"))
+    if model and former:
+        owner.check_renamed_groups(task, model, former)
+    return _ownership(text)

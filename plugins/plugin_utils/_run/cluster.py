@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # This plugin util is PRIVATE to the collection.
-"""Validate a cluster's input and build its model, from the input variables of the role `node`."""
+"""Validate a cluster's input and build its model, from the task's options and the variables of the role `node`."""
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
 from functools import partial
 from typing import Any
 
@@ -25,9 +26,6 @@ from .omissions import omissions
 
 Result = dict[str, Any]
 
-# The variable in which the first node of each cluster has registered the result of `compare_nodes`.
-_COMPARED = "__node_cluster_nodes"
-
 
 def check_inventory(task: Action) -> Result:
     """Raise RefusalError if a list variable is too long, the inventory has no cluster, or a host belongs to none."""
@@ -44,13 +42,11 @@ def check_inventory(task: Action) -> Result:
 
 
 class ClusterInputs:
-    """Reads the input variables of the role `node` for the task's cluster. Methods raise RefusalError."""
+    """Reads a cluster's VIPs and settings from the input variables of the role `node`. Methods raise RefusalError."""
 
-    def __init__(self, task: Action, absent: list[str] | None = None) -> None:
-        """Read the cluster's name and nodes. `absent` replaces the input `node_absent_nodes`."""
-        self._task = task
-        self.absent = task.list_variable("node_absent_nodes") if absent is None else absent
-        self.name, self.nodes = str(task.variable("node_cluster")), task.variable("node_nodes")
+    def __init__(self, task: Action, name: str, nodes: Any, absent: Sequence[str] = ()) -> None:
+        """Take the cluster's name, its `nodes` as the inventory has them, and those that are listed as absent."""
+        self._task, self.name, self.nodes, self.absent = task, name, nodes, list(absent)
 
     def check(self) -> None:
         """Validate the input without connecting to a node. Only the first node does so, for the whole cluster."""
@@ -88,7 +84,7 @@ class ClusterInputs:
 
     def intended(self) -> Model:
         """Return the model that a run would build from the inventory. Raises RefusalError."""
-        result, problems = self.build(predicted=True)
+        result, problems = self.build(predicted=True, remembered={})
         inputs.refuse(problems)
         model: Model = result["model"]
         return model
@@ -100,12 +96,12 @@ class ClusterInputs:
     def _review(self, settings: Settings) -> Result:
         return review.review(self._task.variable("node_vips"), settings)
 
-    def build(self, predicted: bool) -> tuple[Result, list[str]]:
+    def build(self, predicted: bool, remembered: Mapping[str, Any]) -> tuple[Result, list[str]]:
         """Return the `model` with its `site_changes` and `omissions`, and the validation errors.
 
-        With `predicted`, assume the interfaces of new PODs that are not attached yet.
+        With `predicted`, assume the interfaces of new PODs that are not attached yet. `remembered` has the facts of
+        absent nodes.
         """
-        remembered = (self._task.variable(_COMPARED) or {}).get("remembered", {})
         facts = inputs.facts_of(self.nodes, self._task.hostvars, remembered)
         settings = self.settings(facts=facts, predicted=predicted)
         reviewed = self._review(settings)
@@ -123,18 +119,18 @@ class ClusterInputs:
         return variables.get(f"cloudvip_{name}") is not None
 
 
-def check_cluster_input(task: Action) -> Result:
+def check_cluster_input(task: Action, *, cluster: str, nodes: Any, absent: Sequence[str] = ()) -> Result:
     """Refuse unsuitable play settings, such as `serial`, and invalid variables, before connecting to any node."""
     hosts, batch = (task.variables[name] for name in ("ansible_play_hosts", "ansible_play_batch"))
-    inputs.refuse(inputs.play_problems(task.variable("node_nodes"), hosts, batch, task.strategy))
-    ClusterInputs(task).check()
+    inputs.refuse(inputs.play_problems(nodes, hosts, batch, task.strategy))
+    ClusterInputs(task, cluster, nodes, absent).check()
     return {}
 
 
-def identify_node(task: Action) -> Result:
+def identify_node(task: Action, *, cloud: str = "", absent: Sequence[str] = ()) -> Result:
     """Gather the fact `cloudvip_vnic` (the node's identity and interfaces) with the module of the cluster's cloud."""
-    result = task.module(*cloud_named(task.variable("node_cloud")).identity(task.variable))
-    if task.node in task.list_variable("node_absent_nodes"):
+    result = task.module(*cloud_named(cloud).identity(task.variable))
+    if task.node in absent:
         # A node that is listed as absent may be reachable, because it is already back or was listed by mistake. Report
         # which engines run on it.
         units = [unit for engine in ENGINES.values() for unit in engine.units]
@@ -143,29 +139,30 @@ def identify_node(task: Action) -> Result:
     return result
 
 
-def compare_nodes(task: Action) -> Result:
+def compare_nodes(
+    task: Action, *, cluster: str, nodes: list[str], absent: Sequence[str] = (), engine: str = "", leaving: str = ""
+) -> Result:
     """Refuse unreachable nodes, and nodes dropped from the inventory without remove_node.yml.
 
     Return in `remembered` the facts that the other nodes have stored about absent nodes. Only the first node does this.
     """
-    cluster, hostvars = ClusterInputs(task), task.hostvars
-    nodes = cluster.nodes
-    present = [node for node in nodes if node not in cluster.absent]
+    hostvars = task.hostvars
+    present = [node for node in nodes if node not in absent]
     if task.in_play(present)[:1] != [task.node]:
         return {}
-    engine = engine_name(task.variable("node_engine"))
-    vips, pods = review.all_entries(task.variable("node_vips"), cluster.settings())
+    engine = engine_name(engine)
+    vips, pods = review.all_entries(task.variable("node_vips"), ClusterInputs(task, cluster, nodes).settings())
     result: Result = {}
     if engine_named(engine).has_virtual_routers:
         facts, ids = inputs.facts_of(nodes, hostvars, {}), task.variable("node_virtual_router_ids")
-        result["virtual_routers"] = review.virtual_routers(vips, cluster.name, facts, pods, ids)
+        result["virtual_routers"] = review.virtual_routers(vips, cluster, facts, pods, ids)
     try:
         if unreachable := clusters.unreachable_nodes(present, hostvars):
-            raise RefusalError("\n- ".join([f"Nothing was touched in cluster {cluster.name}.", *unreachable]))
-        if former := absence.dropped_peers(present, hostvars, [*cluster.absent, task.variable("node_leaving_node")]):
+            raise RefusalError("\n- ".join([f"Nothing was touched in cluster {cluster}.", *unreachable]))
+        if former := absence.dropped_peers(present, hostvars, [*absent, leaving]):
             running = task.module_or_refuse("cloudvip.ha.vrrp_info", {"addresses": list(former.values())})["running"]
-            absence.check_former(cluster.name, former, running)
-        recalled = review.absent_nodes(nodes, cluster.absent, hostvars, pods, engine)
+            absence.check_former(cluster, former, running)
+        recalled = review.absent_nodes(nodes, absent, hostvars, pods, engine)
         inputs.refuse(recalled["problems"])
     except RefusalError as refusal:
         # Still return `virtual_routers`: a refused cluster keeps running, so its VRRP IDs can conflict with others.
@@ -173,30 +170,34 @@ def compare_nodes(task: Action) -> Result:
     return {**result, "remembered": recalled["facts"]}
 
 
-def predict_model(task: Action) -> Result:
+def predict_model(task: Action, *, cluster: str, nodes: list[str], compared: str, tears_down: bool = False) -> Result:
     """Return the model with predicted interfaces for new PODs, and refuse conflicts with other clusters."""
-    cluster = ClusterInputs(task)
-    result, problems = cluster.build(predicted=True)
+    result, problems = ClusterInputs(task, cluster, nodes).build(predicted=True, remembered=_remembered(task, compared))
     # A teardown applies none of the settings, so it does not matter which of them the inventory omits.
-    if not task.variable("node_tears_down"):
+    if not tears_down:
         problems += result.get("omissions", [])
         if "model" in result:
-            problems += static_vips(result["model"], inputs.facts_of(cluster.nodes, task.hostvars, {}))
-    inputs.refuse([*_conflicts(task, cluster.nodes), *problems, *_router_conflicts(task)])
+            problems += static_vips(result["model"], inputs.facts_of(nodes, task.hostvars, {}))
+    inputs.refuse([*_conflicts(task, nodes), *problems, *_router_conflicts(task, compared)])
     return result
 
 
-def build_model(task: Action) -> Result:
+def build_model(task: Action, *, cluster: str, nodes: list[str], compared: str) -> Result:
     """Return the model with the real interfaces, after those of new PODs have been attached."""
-    result, problems = ClusterInputs(task).build(predicted=task.check_mode)
+    result, problems = ClusterInputs(task, cluster, nodes).build(task.check_mode, _remembered(task, compared))
     if problems:
         raise RefusalError("\n".join(problems))
     return result
 
 
-def build_running_model(task: Action) -> Result:
+def build_running_model(task: Action, *, cluster: str, nodes: list[str]) -> Result:
     """Return the model of the configuration that the nodes already have."""
-    return ClusterInputs(task).running()
+    return ClusterInputs(task, cluster, nodes).running()
+
+
+def _remembered(task: Action, compared: str) -> Mapping[str, Any]:
+    facts: Mapping[str, Any] = (task.variable(compared) or {}).get("remembered", {})
+    return facts
 
 
 def _conflicts(task: Action, nodes: list[str]) -> list[str]:
@@ -208,10 +209,10 @@ def _conflicts(task: Action, nodes: list[str]) -> list[str]:
     return conflicts.between_clusters(hosts, task.hostvars, variables["groups"], variables["ansible_play_hosts_all"])
 
 
-def _router_conflicts(task: Action) -> list[str]:
-    if not (own := (task.variable(_COMPARED) or {}).get("virtual_routers")):
+def _router_conflicts(task: Action, compared: str) -> list[str]:
+    if not (own := (task.variable(compared) or {}).get("virtual_routers")):
         return []
-    results = [task.variable_of(host, _COMPARED, {}) for host in task.variables["ansible_play_hosts_all"]]
+    results = [task.variable_of(host, compared, {}) for host in task.variables["ansible_play_hosts_all"]]
     return clusters.router_id_conflicts(
         own, [result["virtual_routers"] for result in results if "virtual_routers" in result]
     )

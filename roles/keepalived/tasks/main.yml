@@ -2,6 +2,8 @@
 - name: Refuse to replace a keepalived setup that this role does not manage
   cloudvip.ha.keepalived_instances:
     step: refuse_foreign
+    conf: "{{ __keepalived_conf_path }}"
+    consumer: "{{ __keepalived_consumer_unit }}"
   register: __keepalived_owner
   become: true
 

@@ -2,6 +2,12 @@
 - name: Start | Compare the running VRRP instances with the planned ones
   cloudvip.ha.keepalived_instances:
     step: transition
+    conf: "{{ __keepalived_conf_path }}"
+    model: "{{ keepalived_model }}"
+    features: "{{ __keepalived_present_nodes | select('in', ansible_play_hosts) | map('extract', hostvars, '__keepalived_features') | list }}"
+    advert_int: "{{ keepalived_advert_int }}"
+    down_timer_adverts: "{{ keepalived_down_timer_adverts }}"
+    preempt_delay: "{{ keepalived_preempt_delay }}"
   register: __keepalived_transition
 
 - name: Start | Skip clusters with a failed node

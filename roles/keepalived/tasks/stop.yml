@@ -20,6 +20,7 @@
 - name: Stop | Check whether keepalived.conf is still the file that this role has written
   cloudvip.ha.keepalived_instances:
     step: owner
+    conf: "{{ __keepalived_conf_path }}"
   register: __keepalived_owner
   become: true
 

@@ -3,7 +3,8 @@
 
 __keepalived_packages: [keepalived]
 
-__keepalived_conf: {src: keepalived.conf.j2, dest: /etc/keepalived/keepalived.conf}
+__keepalived_conf_path: &conf /etc/keepalived/keepalived.conf
+__keepalived_conf: {src: keepalived.conf.j2, dest: *conf}
 
 __keepalived_consumer_unit: &consumer /etc/systemd/system/cloudvip-vrrp.service
 

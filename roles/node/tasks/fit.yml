@@ -1,7 +1,13 @@
 ---
+# cluster_model also reads the variable node_vips, the settings such as node_checks, and the nodes' facts: see its page in ansible-doc.
 - name: Fit | Refuse a cluster if a node is unreachable, or is listed as absent but is running
   cloudvip.ha.cluster_model:
     step: compare_nodes
+    cluster: "{{ node_cluster }}"
+    nodes: "{{ node_nodes }}"
+    absent: "{{ node_absent_nodes }}"
+    engine: "{{ node_engine }}"
+    leaving: "{{ node_leaving_node }}"
   register: __node_cluster_nodes
   become: true
 
@@ -13,6 +19,10 @@
 - name: Fit | Validate the VIPs against the nodes' interfaces and the other clusters
   cloudvip.ha.cluster_model:
     step: predict
+    cluster: "{{ node_cluster }}"
+    nodes: "{{ node_nodes }}"
+    compared: __node_cluster_nodes
+    tears_down: "{{ node_tears_down | bool }}"
   register: __node_review
   when: inventory_hostname == __node_first_node
   any_errors_fatal: true

@@ -57,16 +57,11 @@ class Task:
             **written,
             **{f"node_{name}": written.get(f"cloudvip_{name}", row.default) for name, row in TABLE.items()},
             "node_vips": written.get("cloudvip_vips", [] if "cloudvip_pods" in written else None),
-            "node_cluster": "web",
-            "node_nodes": NODES,
             "groups": dict.fromkeys(("all", "cloudvip", "web"), NODES),
             "ansible_inventory_sources": [],
             **dict.fromkeys(("ansible_play_hosts", "ansible_play_hosts_all"), NODES),
         }
         self.variable = self.variables.get
-
-    def list_variable(self, name):
-        return self.variables.get(name, [])
 
     def loaded_files(self):
         return ["web.yml"]
@@ -85,8 +80,8 @@ class Nodes:
     def plan(self, text):
         """Return the model that a run would apply. Raises RefusalError."""
         task = Task(text, self.facts)
-        cluster.ClusterInputs(task).check()
-        return cluster.predict_model(task)["model"]
+        cluster.ClusterInputs(task, "web", NODES).check()
+        return cluster.predict_model(task, cluster="web", nodes=NODES, compared="compared")["model"]
 
     def apply(self, text, nodes=NODES):
         """Write the nodes' config.json as a run does, read their facts again, and return the model."""
