@@ -25,6 +25,9 @@ cloudvip_profile: balanced
 # After a planned move, the old holder goes on answering for 30 s, until the traffic has switched over.
 # cloudvip_linger: true
 
+# Open connections through the routers, as with SNAT, survive a failover only if the nodes share them.
+# cloudvip_sync_connections: true
+
 # A group moves back to its `preferred_node` when that node has been healthy for so many seconds.
 # By default, and after you have moved it yourself, a group stays where it is.
 # cloudvip_failback_delay: 300
