@@ -30,7 +30,7 @@ def needed(routing: ModelRouting) -> list[str]:
     subnets = routing.get("subnets", ())
     modules = ["nf_tables"]
     if any(subnet["isolated"] for subnet in subnets):
-        modules += ["xfrm_user"]
+        modules += ["xfrm_user", "nft_fib_inet"]
     if any(subnet["snat"] for subnet in subnets):
         modules += ["xfrm_user", "nft_fib_inet", "nft_ct", "nft_nat", "nft_chain_nat"]
     if routing.get("aliases"):

@@ -18,6 +18,7 @@ DELETE = f"table {TABLE}\ndelete table {TABLE}\n"
 # packets that we drop, and masquerade packets that we translate.
 _HOOKS = {
     "arriving": ("filter hook prerouting", -300),
+    "reverse_path": ("filter hook prerouting", -10),
     "marking": ("filter hook prerouting", 1000),
     "unmarking": ("filter hook forward", -1000),
     "unmarking_input": ("filter hook input", -1000),
@@ -31,6 +32,7 @@ _HOOKS = {
 Chains = Dict[str, List[str]]
 # Bit offset, within an ICMP error, of the source address of the quoted packet.
 _QUOTED_SOURCE = 160
+_ERROR = "icmp type { destination-unreachable, time-exceeded }"
 # Matches for a mid-stream TCP packet whose connection the kernel does not track.
 _UNKNOWN = ("ct state new tcp flags & (syn | ack) != syn", "meta l4proto tcp ct state invalid")
 
@@ -46,9 +48,7 @@ def chains_of(routing: Routing, interfaces: Sequence[Interface], isolated: Seque
     """
     chains: Chains = {name: [] for name in _HOOKS}
     if isolated:
-        # Match by interface, not by address, to catch spoofed sources and networks that the inventory does not list.
-        names = _set(_name(interfaces, vip) for vip in isolated)
-        chains["forward"].append(f"iifname {names} oifname {names} counter drop")
+        _isolate(chains, _set(_name(interfaces, vip) for vip in isolated))
     if routing.translated:
         _translate(chains, routing, interfaces, is_waiting)
     for alias in routing.aliases:
@@ -95,6 +95,17 @@ def table(chains: Chains) -> str:
     return f"table {TABLE} {{\n{body}}}\n" if chains else ""
 
 
+def _isolate(chains: Chains, names: str) -> None:
+    # Match by interface, not by address, to catch spoofed sources and networks that the inventory does not list.
+    chains["forward"].append(f"iifname {names} oifname {names} counter drop")
+    # Forward only from where a route leads back, be it ours or the user's. Before Linux 5.18, only prerouting can ask
+    # that. ICMP errors come from any router on the way, and IPsec has checked the source of what it has decrypted.
+    chains["reverse_path"] += [
+        *("meta nfproto ipv6 return", f"iifname != {names} return", f"{_ERROR} return", "meta ipsec exists return"),
+        "fib saddr . iif oif missing fib daddr type unicast counter drop",
+    ]
+
+
 def _translate(chains: Chains, routing: Routing, interfaces: Sequence[Interface], is_waiting: bool) -> None:
     names = _set(_name(interfaces, vip) for vip in routing.translated)
     exemptions = ["fib saddr type local return"]
@@ -136,7 +147,7 @@ def _translate_alias(chains: Chains, alias: Alias, interface: str) -> None:
         # Also rewrite the address in the packet that an ICMP error, such as "fragmentation needed", quotes. nft does
         # not update the ICMP checksum, so an unused field compensates for the difference.
         before, after = int(IPv4Address(old)), int(IPv4Address(new))
-        error = f"icmp type {{ destination-unreachable, time-exceeded }} @th,32,16 0 @th,{bit},32 {before}"
+        error = f"{_ERROR} @th,32,16 0 @th,{bit},32 {before}"
         quote = f"@th,{bit},32 set {after} @th,32,16 set {(before - after) % 0xFFFF}"
         chains[chain] += [f"{match} ip {field} {old} {error} {quote}", f"{match} ip {field} {old} ip {field} set {new}"]
 

@@ -10,7 +10,7 @@ from cloudvip.core.config_file import load
 from cloudvip.core.router import rules
 from cloudvip.core.router.settings import routing_of
 
-from tests.integration.agent.core.test_router import LISTEN, POD_VIP, Router
+from tests.integration.agent.core.test_router import CUSTOMERS, LISTEN, POD_VIP, Router
 from tests.integration.agent.network import PROGRAM, network
 
 CLUSTER = {"interface": "eth0", "addresses": ["10.0.0.1", "10.0.0.2"], "traffic": [{"protocol": "udp", "ports": "7"}]}
@@ -82,6 +82,23 @@ def test_the_networks_behind_a_lost_interface_do_not_follow_the_default_route(ro
     router.sh(loss)
     assert all("No route to host" in way_to(address) for address in ("172.16.1.1", "10.1.0.9"))
     assert "via 10.0.0.2" in way_to("172.16.9.1")
+
+
+def test_an_isolated_pod_forwards_only_from_where_a_route_leads_back(router):
+    def reaches(listener, address):
+        return bool(seen(router, listener, "n4", "172.16.1.1", address))
+
+    router.sh("ip route add default via 10.0.0.2; echo 0 | tee /proc/sys/net/ipv4/conf/*/rp_filter")
+    router.configure(isolated=True)
+    router.run()
+    assert reaches("n3", "10.0.0.3")
+
+    router.configure(isolated=True, networks=CUSTOMERS[1:])
+    router.run()
+    assert (reaches("n3", "10.0.0.3"), reaches("n1", POD_VIP)) == (False, True)
+
+    router.sh("ip route add 172.16.1.0/24 via 10.1.0.9 protocol bgp")
+    assert reaches("n3", "10.0.0.3")
 
 
 def test_a_router_forwards_nothing_if_nft_fails(router):
