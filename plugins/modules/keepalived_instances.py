@@ -35,7 +35,7 @@ options:
       For V(preflight), V(refuse_foreign).
     type: str
   model:
-    description: The cluster's model, which the role C(node) builds. For V(preflight), V(transition).
+    description: The cluster's model, which the role C(node) builds.
     type: dict
   former:
     description: The addresses of each VIP group that the node has now. With C(model), the step
@@ -63,4 +63,5 @@ EXAMPLES = r"""
     step: refuse_foreign
     conf: '{{ __keepalived_conf_path }}'
     consumer: '{{ __keepalived_consumer_unit }}'
+    model: '{{ keepalived_model }}'
 """

@@ -172,7 +172,7 @@ def _add_automation(add: _AddCommand) -> None:
 
     add("elector", handlers.run_elector, "claim and release groups by an external election; a service does this")
 
-    text = "keep the groups for SECONDS while keepalived stops, so that another engine can take over"
+    text = "keep the groups for SECONDS while keepalived stops, so that another engine can take over; 0 ends that"
     add("handover", handlers.run_handover, text).add_argument("seconds", type=_seconds, metavar="SECONDS")
 
     text = "show or renew the token that signs a takeover's calls to the cloud"

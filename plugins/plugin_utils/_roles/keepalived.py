@@ -98,11 +98,13 @@ def _ownership(text: str) -> Result:
     return {"is_foreign": bool(text.strip()) and not owner.is_marked(text)}
 
 
-def _read_unless_foreign(task: Action, conf: str, consumer: str) -> str:
-    """Return the content of keepalived.conf. Raises RefusalError if somebody else has set up a keepalived."""
-    if not owner.is_marked(text := _read(task, conf)):
-        owner.check_foreign(task.module_or_refuse("cloudvip.ha.keepalived_info", {"conf": conf, "consumer": consumer}))
-    return text
+def _read_unless_foreign(task: Action, conf: str, consumer: str, model: Model | None) -> tuple[str, list[str]]:
+    """Return the content of keepalived.conf, and warnings. Raises RefusalError for a keepalived of somebody else."""
+    if owner.is_marked(text := _read(task, conf)):
+        return text, []
+    found = task.module_or_refuse("cloudvip.ha.keepalived_info", {"conf": conf, "consumer": consumer})
+    groups = model["groups"] if model and task.check_mode else []
+    return text, owner.check_foreign(found, {vip["address"] for group in groups for vip in group["vips"]})
 
 
 def plan_keepalived_transition(
@@ -137,12 +139,13 @@ def find_keepalived_owner(task: Action, *, conf: str) -> Result:
     return _ownership(_read(task, conf))
 
 
-def refuse_foreign_keepalived(task: Action, *, conf: str, consumer: str) -> Result:
+def refuse_foreign_keepalived(task: Action, *, conf: str, consumer: str, model: Model | None = None) -> Result:
     """Refuse a keepalived that somebody else has set up. Return `is_foreign` too.
 
     :param consumer: the path of the unit file cloudvip-vrrp.service, which only this role writes
     """
-    return _ownership(_read_unless_foreign(task, conf, consumer))
+    text, _warnings = _read_unless_foreign(task, conf, consumer, model)
+    return _ownership(text)
 
 
 def preflight_keepalived(
@@ -158,8 +161,8 @@ def preflight_keepalived(
     :param former: the addresses of each VIP group that the node has now. With `model`, the step refuses to rename a
         group for which the user has files in conf.d
     """
-    text = _read_unless_foreign(task, conf, consumer)
+    text, warnings = _read_unless_foreign(task, conf, consumer, model)
     owner.check_added_lines(task.node, text, _TEMPLATE.read_text(encoding="utf-8"))
     if model and former:
         owner.check_renamed_groups(task, model, former)
-    return _ownership(text)
+    return {**_ownership(text), "warnings": warnings} if warnings else _ownership(text)

@@ -49,3 +49,12 @@
 
     - name: First_masters | Wait until this node is master of its initial groups
       ansible.builtin.import_tasks: elected.yml
+
+    # Otherwise a failover in the rest of the 60 s would leave the VIPs on two nodes.
+    - name: First_masters | Let keepalived decide from now on where the VIPs are
+      ansible.builtin.command:
+        argv: [/usr/sbin/cloudvip, handover, "0"]
+      changed_when: true
+      when:
+        - not ansible_check_mode
+        - __keepalived_instances | map(attribute='marker') | difference(__keepalived_markers.stdout.split()) | length == 0

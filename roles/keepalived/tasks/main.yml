@@ -4,6 +4,7 @@
     step: refuse_foreign
     conf: "{{ __keepalived_conf_path }}"
     consumer: "{{ __keepalived_consumer_unit }}"
+    model: "{{ keepalived_model }}"
   register: __keepalived_owner
   become: true
 

@@ -60,19 +60,26 @@ HYPERVISORS = Recipe("hypervisors", "lab-l2", "--cloud none", SETTINGS, prepare=
 @on_bare(HYPERVISORS)
 def test_a_users_running_corosync_or_keepalived_is_refused_and_replacing_keepalived_leaves_corosync_alone(cluster):
     corosync, keepalived = state(cluster, "corosync"), state(cluster, "keepalived")
-    for engine, mode, message in (
-        ("pacemaker", (), "in the corosync cluster 'hypervisors' (it runs; members: 10.20.1.11, 10.20.1.12)"),
-        ("keepalived", ("--check",), f"vrrp_instance resolver: {RESOLVER}/24"),
+    for engine, message in (
+        ("pacemaker", "in the corosync cluster 'hypervisors' (it runs; members: 10.20.1.11, 10.20.1.12)"),
+        ("keepalived", f"vrrp_instance resolver: {RESOLVER}/24"),
     ):
         cluster.settings["cloudvip_engine"] = engine
-        play = cluster.play("site.yml", *mode)
+        play = cluster.play("site.yml")
         assert message in play.output, play.failure
         assert (play.returncode != 0, set(play.changed.values())) == (True, {0})
         assert (state(cluster, "corosync"), state(cluster, "keepalived")) == (corosync, keepalived)
 
+    assert "This plan replaces a keepalived of somebody else" in " ".join(
+        cluster.run("site.yml", "--check").output.split()
+    )
+    assert (serving(cluster), state(cluster, "keepalived")) == (["n2"], keepalived)
+
     cluster.everywhere("systemctl disable keepalived && systemctl kill --signal=KILL keepalived")
     cluster.run("site.yml")
     assert (serving(cluster), state(cluster, "corosync")) == (["n2"], corosync)
+    cluster.sh("n2", "cloudvip move")
+    assert serving(cluster) == ["n1"]
 
     cluster.run("playbooks/update.yml")
     cluster.tear_down()

@@ -28,7 +28,7 @@ from cloudvip.engines.exchange import ask_peers
 from cloudvip.engines.keepalived.address import AddressGuard
 from cloudvip.engines.keepalived.config import FIFO, KEEPALIVED, election_seconds, router_ids, tolerated_silence
 from cloudvip.engines.keepalived.exchange import VrrpHealthExchange
-from cloudvip.engines.keepalived.fault import WORKER, has_stepped_down, set_fault
+from cloudvip.engines.keepalived.fault import MOVE, WORKER, has_stepped_down, is_requested, set_fault
 from cloudvip.engines.keepalived.repair import repair
 from cloudvip.engines.keepalived.states import corrupt_states, has_instance, instances, last_state, record_state
 from cloudvip.engines.keepalived.worker import VrrpWorker, held_until
@@ -296,7 +296,10 @@ class Consumer:
             self.worker(name).promote(resumed=True)
 
     def _demote(self, name: str, planned: bool = True) -> None:
-        self.worker(name).demote(held_until(self._mover) - self._mover.clock.uptime(), planned=planned)
+        # A handover bridges an election that this node is to win. In a move, another node takes the VIPs at once.
+        is_move = is_requested(self._mover, name, MOVE)
+        delay = 0.0 if is_move else held_until(self._mover) - self._mover.clock.uptime()
+        self.worker(name).demote(delay, planned=planned)
 
     def worker(self, name: str) -> VrrpWorker:
         if name not in self._workers:

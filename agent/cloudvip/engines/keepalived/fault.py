@@ -23,6 +23,11 @@ def set_fault(mover: Mover, group: str, owner: str = "", seconds: float = 0.0) -
             state.update(name, valid)
 
 
+def is_requested(mover: Mover, group: str, owner: str) -> bool:
+    """Return whether the owner's request for FAULT is in force."""
+    return bool((mover.state.read("fault." + group) or {}).get(owner, 0.0) > mover.clock.monotonic())
+
+
 def has_stepped_down(mover: Mover, group: str) -> Optional[bool]:
     """Return whether cloudvip itself has put the group's VRRP instance into FAULT; None without a track file."""
     try:

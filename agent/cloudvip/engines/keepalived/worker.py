@@ -181,9 +181,10 @@ def handover(mover: Mover, seconds: float) -> None:
     """Make the consumer keep its VIPs for at least `seconds`, even if keepalived is not master. Raises OSError.
 
     This bridges the time until another engine takes over, or until keepalived has finished a new election.
+    0 seconds end a handover.
     """
     until = mover.clock.uptime() + seconds
-    mover.state.write(_HANDOVER, {"until": max(until, held_until(mover))})
+    mover.state.write(_HANDOVER, {"until": max(until, held_until(mover)) if seconds else until})
 
 
 def held_until(mover: Mover) -> float:

@@ -4,7 +4,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
+from ipaddress import ip_interface
 from typing import Any
 
 from ..._base.action import Action
@@ -13,6 +14,7 @@ from ..._base.types import Model
 from .lines import MARK, keepalived_own_lines
 
 _PATHS = {"conf": "/etc/keepalived/keepalived.conf", "consumer": "/etc/systemd/system/cloudvip-vrrp.service"}
+_MANUAL = "docs/operations.md, 'Take over VIPs that are served already'"
 
 
 def is_marked(conf: str) -> bool:
@@ -20,23 +22,39 @@ def is_marked(conf: str) -> bool:
     return MARK in conf.splitlines()
 
 
-def check_foreign(found: Mapping[str, Any]) -> None:
-    """Raise RefusalError if the node has an active keepalived that this role did not set up.
+def check_foreign(found: Mapping[str, Any], planned: Collection[str] = ()) -> list[str]:
+    """Raise RefusalError if the node has an active keepalived that this role did not set up. Return warnings.
 
     :param found: the result of the module `keepalived_info`
+    :param planned: in check mode, the VIPs' addresses. A plan to take some over is made while that keepalived runs
     """
     if not found["work"]:
-        return
+        return []
+    served = [item for each in found["serves"] for item in _items(each)]
+    if any(each in planned for each in served):
+        lacking = ", ".join(each for each in served if each not in planned)
+        return [
+            f"This plan replaces a keepalived of somebody else. A run is refused until you have stopped it as in "
+            f"{_MANUAL}." + (f" The inventory lacks: {lacking}." if lacking else "")
+        ]
     lines = [
         "cloudvip_engine = 'keepalived': expected nodes without a keepalived of somebody else, but one "
         f"{found['work']} here. It serves:",
         *(f"  {served}" for served in found["serves"] or ["nothing that /etc/keepalived/keepalived.conf names"]),
         "The run would replace its configuration. Nothing was touched.",
         "- To keep it, set cloudvip_engine: pacemaker, which leaves keepalived alone.",
-        "- To serve its addresses as VIPs, see docs/operations.md, 'Take over VIPs that are served already'.",
+        f"- To serve its addresses as VIPs, see {_MANUAL}.",
         "- If nothing needs it any more, run on each node: systemctl disable --now keepalived",
     ]
     raise RefusalError("\n".join(lines))
+
+
+def _items(served: str) -> list[str]:
+    """Return the addresses of an entry of `serves` as the model writes them. Any other entry is returned whole."""
+    try:
+        return [str(ip_interface(each).ip) for each in served.partition(": ")[2].split(", ")]
+    except ValueError:
+        return [served]
 
 
 def check_stoppable(task: Action, cause: str) -> None:

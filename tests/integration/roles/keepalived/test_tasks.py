@@ -100,6 +100,8 @@ def test_keepalived_starts_on_the_standbys_after_the_holder_is_master_and_is_ide
     calls = nodes.calls()
     holder, other = (calls.index(f"{name} systemctl start keepalived.service main other") for name in ("vr2", "vr1"))
     assert holder < calls.index("vr2 ip") < calls.index("vr2 ip 192.0.2.10/32 192.0.2.11/32") < other
+    # A handover that outlasted the election would leave the VIPs on two nodes after the next failover.
+    assert calls.index("vr2 ip 192.0.2.10/32 192.0.2.11/32") < calls.index("vr2 cloudvip handover 0") < other
     changed, output = start(nodes, model(main=None, other="vr1"))
     assert changed == 0, output
     assert sorted(call for call in nodes.calls() if "ip" not in call.split()) == [

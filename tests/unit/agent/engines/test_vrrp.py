@@ -17,6 +17,7 @@ from cloudvip.engines.keepalived import fault, ping
 from cloudvip.engines.keepalived.adverts import Adverts
 from cloudvip.engines.keepalived.config import name_interfaces
 from cloudvip.engines.keepalived.consumer import Consumer, VrrpEvent, latest_events
+from cloudvip.engines.keepalived.fault import MOVE, WORKER, set_fault
 from cloudvip.engines.keepalived.states import last_state
 from cloudvip.engines.keepalived.worker import VrrpWorker, handover
 from cloudvip.engines.schedule import GroupTask
@@ -688,6 +689,28 @@ def test_no_vip_is_released_during_a_switch_between_keepalived_and_pacemaker(rig
         rig.consumer.step()
 
     assert rig.held()
+
+
+@pytest.mark.parametrize(("owner", "is_kept"), [(MOVE, False), (WORKER, True)])
+def test_a_planned_move_releases_at_once_although_a_run_has_just_reloaded_keepalived(
+    rig: Rig, owner: str, is_kept: bool
+) -> None:
+    rig.settle()
+    handover(rig.bench.mover, 60)
+
+    set_fault(rig.bench.mover, "main", owner, 10)
+    rig.hear(b'INSTANCE "main" FAULT 240\n')
+
+    assert rig.held() is is_kept
+
+
+def test_a_failover_releases_at_once_after_the_run_has_ended_its_handover(rig: Rig) -> None:
+    rig.settle()
+    assert rig.bench.cloudvip("handover", "60")[0] == rig.bench.cloudvip("handover", "0")[0] == 0
+
+    rig.hear(b'INSTANCE "main" FAULT 240\n')
+
+    assert not rig.held()
 
 
 def test_an_unexpected_exception_in_a_worker_ends_the_process(

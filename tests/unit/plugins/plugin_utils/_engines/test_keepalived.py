@@ -16,7 +16,10 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.keepalived.in
     keepalived_instances,
 )
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.keepalived.lines import keepalived_own_lines
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.keepalived.owner import check_renamed_groups
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.keepalived.owner import (
+    check_foreign,
+    check_renamed_groups,
+)
 
 ALL = ["down_timer_adverts"]
 TEMPLATE = (Path(__file__).parents[5] / "templates/keepalived/keepalived.conf.j2").read_text()
@@ -243,3 +246,20 @@ def test_a_rename_is_refused_if_keepalived_would_no_longer_read_the_users_files(
 
     with pytest.raises(RefusalError, match=r"own\.conf.*conf\.d/web") if is_refused else contextlib.nullcontext():
         check_renamed_groups(task, model, former)
+
+
+FOREIGN = {"work": "runs", "serves": ["vrrp_instance dns: 10.0.0.53/24, 2001:DB8::53", "virtual_server 10.0.0.53 53"]}
+
+
+def test_the_plan_for_taking_over_a_running_keepalived_says_what_has_to_be_done_and_what_would_be_left_out() -> None:
+    (both,), (one,) = check_foreign(FOREIGN, {"10.0.0.53", "2001:db8::53"}), check_foreign(FOREIGN, {"10.0.0.53"})
+
+    assert "A run is refused until" in both
+    assert both.endswith("The inventory lacks: virtual_server 10.0.0.53 53.")
+    assert one.endswith("The inventory lacks: 2001:db8::53, virtual_server 10.0.0.53 53.")
+
+
+@pytest.mark.parametrize("planned", [(), {"10.0.0.5"}])
+def test_a_run_and_a_plan_that_takes_over_no_address_refuse_a_running_keepalived(planned) -> None:
+    with pytest.raises(RefusalError, match="but one runs here"):
+        check_foreign(FOREIGN, planned)
