@@ -17,11 +17,12 @@ from typing import Any, Dict, Iterable, Iterator, List, NamedTuple, Optional, Se
 from cloudvip.base import port_sets, process
 from cloudvip.base.nftables import JSON, TERSE, Nftables
 
-_ACCEPT, _DROP, _RETURN, _DNAT = "accept", "drop", "return", "dnat"
+_ACCEPT, _DROP, _RETURN, _DNAT, _REDIRECT = "accept", "drop", "return", "dnat", "redirect"
 _VERDICTS = {
     **dict.fromkeys(("ACCEPT", "QUEUE", "NFQUEUE"), _ACCEPT),
     **dict.fromkeys(("DROP", "REJECT"), _DROP),
-    **dict.fromkeys(("DNAT", "REDIRECT"), _DNAT),
+    "DNAT": _DNAT,
+    "REDIRECT": _REDIRECT,
     "RETURN": _RETURN,
 }
 _NUMBERS = {"tcp": "6", "udp": "17", "vrrp": "112"}
@@ -44,8 +45,10 @@ OWN_TABLE = "inet cloudvip"
 _SET_TIMEOUT = 2.0
 # The first and the last address of a network, as numbers.
 _Span = Tuple[int, int]
-# The source of a packet that may come from any address.
+# The source of a packet that may come from any address, or its outgoing interface if that may be any.
 ANYONE = "anyone"
+# The chain that Docker reserves for the user's rules.
+DOCKER_USER = "DOCKER-USER"
 
 
 class NotUnderstoodError(process.ProcessError):
@@ -61,6 +64,7 @@ class Packet(NamedTuple):
     port: the source and destination port of a packet from another node; 0 for a client's packet to any port.
     destination: empty if unknown. The packet is IPv4, unless this is an IPv6 address.
     other_incoming: the interfaces on which the packet may arrive instead of `incoming`.
+    is_translated: destination NAT has changed the packet.
     """
 
     incoming: str
@@ -70,6 +74,7 @@ class Packet(NamedTuple):
     port: int = 0
     destination: str = ""
     other_incoming: Tuple[str, ...] = ()
+    is_translated: bool = False
 
     @property
     def hook(self) -> str:
@@ -83,7 +88,7 @@ class Packet(NamedTuple):
     def matches(self, field: str, value: Any) -> Optional[bool]:
         """Return whether the packet's `field` matches `value`, in iptables or nft syntax. None means unknown."""
         known = getattr(self, field)
-        if field in ("incoming", "outgoing"):
+        if field in ("incoming", "outgoing") and known != ANYONE:
             answers = {_among(name, value) for name in (known, *self.other_incoming * (field == "incoming"))}
             return answers.pop() if len(answers) == 1 else None
         if known in ("", ANYONE) or str(value).startswith("@"):
@@ -116,9 +121,10 @@ class FirewallRule(NamedTuple):
     """A firewall rule, evaluated for one packet.
 
     matches: None if the packet's known fields do not decide it.
-    verdict: accept, drop, return, dnat, the name of a chain or another target, or empty.
+    verdict: accept, drop, return, dnat, redirect, the name of a chain or another target, or empty.
     address_test: the field and the value of an address test, if that is the rule's only undecided condition.
     ports: the destination ports to which `matches` applies. The rule matches no others.
+    may_name_source: it tests the source against something that is not evaluated, such as a named set.
     """
 
     matches: Optional[bool]
@@ -126,6 +132,7 @@ class FirewallRule(NamedTuple):
     goto: bool = False
     address_test: Tuple[str, Any] = ("", "")
     ports: int = port_sets.ALL
+    may_name_source: bool = False
 
 
 class BaseChain(NamedTuple):
@@ -150,7 +157,18 @@ class BaseChain(NamedTuple):
 
     def translated_ports(self) -> int:
         """Return the destination ports at which this chain may send the packet to another address or port."""
-        return self._verdicts(self.chain).get(_DNAT, 0)
+        verdicts = self._verdicts(self.chain)
+        return verdicts.get(_DNAT, 0) | verdicts.get(_REDIRECT, 0)
+
+    def forwarded_ports(self) -> int:
+        """Return the destination ports at which a rule that is certain to match sends the packet to another address."""
+        return self._verdicts(self.chain, skips_undecided=True).get(_DNAT, 0)
+
+    def reachable_rules(self, chain: str) -> Iterator[FirewallRule]:
+        """Yield the rules that may match in `chain`, and in the chains that it may jump to."""
+        for rule in (rule for rule in self.chains.get(chain, ()) if rule.matches is not False):
+            yield rule
+            yield from self.reachable_rules(rule.verdict)
 
     def blocks(self, chain: str, field: str) -> Iterator[Any]:
         """Yield the networks and sets that `chain`, or one it jumps to, always drops as "source" or "destination"."""
@@ -231,6 +249,28 @@ class Ruleset:
         """Return the set of the ports at which destination NAT may apply to a client's packet."""
         with _parsing():
             return port_sets.union(chain.translated_ports() for chain in self._chains_for(packet, "prerouting"))
+
+    def published_ports(self, stranger: Packet, client: str) -> int:
+        """Return the ports that are closed to `stranger` on the node, but lead it to a container as they do `client`.
+
+        Destination NAT takes a packet past the input chains. Any rule for forwarding that may tell the two sources
+        apart counts as the user's own limit.
+        """
+        with _parsing():
+            ports = port_sets.union(chain.forwarded_ports() for chain in self._chains_for(stranger, "prerouting"))
+            if not ports:
+                return 0
+            # The container's address is not known, but an IPv6 packet needs one to be told from IPv4.
+            packet = stranger._replace(
+                outgoing=ANYONE, destination="::" * (stranger.family == "ip6"), is_translated=True
+            )
+            for chain, other in zip(self._chains_for(packet), self._chains_for(packet._replace(source=client))):
+                rules = list(chain.reachable_rules(chain.chain))
+                tests_set = any(rule.may_name_source for rule in rules)
+                has_own = any(rule.verdict == _DROP for rule in chain.reachable_rules(DOCKER_USER))
+                if tests_set or has_own or rules != list(other.reachable_rules(other.chain)):
+                    return 0
+            return port_sets.union(chain.closed_ports(ports) for chain in self._chains_for(stranger))
 
     def blocks(
         self, tests: Iterable[Tuple[Packet, str]], networks: Sequence[IPv4Network]
@@ -393,11 +433,13 @@ def _iptables_rule(words: Sequence[str], packet: Packet) -> FirewallRule:
         expected = words[index - 1] != "!" if index else True
         if word in ("-j", "-g"):
             verdict = _VERDICTS.get(value, value)
-            return FirewallRule(_all(matches), verdict, word == "-g", _deciding(matches, named), ports)
+            by_set = "--match-set" in words or "--src-range" in words
+            return FirewallRule(_all(matches), verdict, word == "-g", _deciding(matches, named), ports, by_set)
         if word in _ADDRESSES and expected:
             named = _ADDRESSES[word], value
         if word in ("--ctstate", "--state"):
-            matches.append(("NEW" in value.split(",")) is expected)
+            states = value.split(",")
+            matches.append(("NEW" in states or (packet.is_translated and "DNAT" in states)) is expected)
         elif word == "--dst-type" and packet.destination:
             matches.append(("LOCAL" in value.split(",")) is expected)
         elif word in _PORTS:
@@ -432,7 +474,7 @@ def _nftables_rules(expressions: Sequence[Any], packet: Packet) -> Iterator[Fire
     """Convert an nftables rule to FirewallRules, one per verdict map entry."""
     matches: List[Optional[bool]] = []
     named: Tuple[str, Any] = ("", "")
-    ports = port_sets.ALL
+    ports, by_set = port_sets.ALL, False
     for expression in expressions:
         ((kind, value),) = expression.items()
         if False in matches or (kind == "match" and _lacks_header(value["left"], packet)):
@@ -446,6 +488,7 @@ def _nftables_rules(expressions: Sequence[Any], packet: Packet) -> Iterator[Fire
             else:
                 found = _matches(value["left"], value["right"], packet)
                 matches.append(None if found is None else found is expected)
+                by_set = by_set or (found is None and _FIELDS.get(key) == "source")
             if key in _ADDRESSES and value["op"] == "==":
                 named = _ADDRESSES[key], value["right"]
         elif kind == "vmap":
@@ -456,7 +499,7 @@ def _nftables_rules(expressions: Sequence[Any], packet: Packet) -> Iterator[Fire
             if not isinstance(data, dict):
                 yield FirewallRule(None, _ACCEPT)
         elif _verdict(expression)[0]:
-            yield FirewallRule(_all(matches), *_verdict(expression), _deciding(matches, named), ports)
+            yield FirewallRule(_all(matches), *_verdict(expression), _deciding(matches, named), ports, by_set)
         elif kind not in ("counter", "log"):
             matches.append(None)
 
@@ -496,8 +539,7 @@ def _packet_value(left: Any, packet: Packet) -> Optional[str]:
         "meta nfproto": "ipv6" if packet.family == "ip6" else "ipv4",
         "meta protocol": packet.family,
         "ct state": "new",
-        # The packet has no conntrack status, such as dnat.
-        "ct status": "",
+        "ct status": "dnat" * packet.is_translated,
     }
     return facts.get(f"{kind} {key}")
 

@@ -15,6 +15,7 @@ from ...module_utils._secrets import masked
 from .._base.paths import AGENT, ROLES
 from .._base.settings import TABLE
 from .._base.types import Model, PortAtVip
+from .._clouds import cloud_of
 from .bindings import vip_interfaces
 
 # The settings that vips.yml refuses to change. The health checks are not in `site`, but in a file of their own.
@@ -63,6 +64,7 @@ def site(model: Model, node: str) -> dict[str, Any]:
         **({"has_routes": True} if model.get("has_routes") else {}),
         **({"behind": routing_summary(model)} if "routing" in model else {}),
         **({"ports": ports} if (ports := vip_ports(model)) else {}),
+        **({"has_security_rules": True} if ports and cloud_of(model).has_ports else {}),
         **({"mtus": mtus} if (mtus := vip_mtus(model)) else {}),
     }
 

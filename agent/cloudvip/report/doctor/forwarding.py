@@ -7,7 +7,7 @@ from typing import Dict, Iterator, List, Sequence
 from cloudvip.base import process
 from cloudvip.base.findings import PLAYBOOK, Finding, Level, failure, ok, untested, warning
 from cloudvip.base.netdev import LOOPBACK, NetdevError, name_of, swap_dots_and_slashes, sysctl
-from cloudvip.base.packet_filter import BaseChain, NotUnderstoodError, Packet, Ruleset
+from cloudvip.base.packet_filter import DOCKER_USER, BaseChain, NotUnderstoodError, Packet, Ruleset
 from cloudvip.core.router.settings import Routing, routing_of
 from cloudvip.report.doctor import paths
 from cloudvip.report.doctor.node import ExaminedNode
@@ -15,7 +15,6 @@ from cloudvip.report.doctor.router import probe_failure
 from cloudvip.report.verdict import NOT_FORWARDING
 
 _SUBJECT = paths.SUBJECT
-_DOCKER = "DOCKER-USER"
 _FIREWALLD = "inet firewalld"
 # This file exists if the playbook manages firewalld.
 _FIREWALLD_POLICY = "/etc/firewalld/policies/cloudvip-peers.xml"
@@ -155,7 +154,7 @@ def remedy(chain: BaseChain, interfaces: Sequence[str]) -> str:
     names = " ".join(interfaces)
     # DOCKER-USER is the chain that Docker reserves for user rules. The rule need not be made persistent: Docker sets a
     # DROP policy only if it enables forwarding itself, and at the next boot our sysctl settings do that first.
-    docker = _DOCKER in chain.chains
-    rule = f"{chain.program} -t {chain.table} -I {_DOCKER if docker else chain.chain} -i $i -o $o -j ACCEPT"
+    docker = DOCKER_USER in chain.chains
+    rule = f"{chain.program} -t {chain.table} -I {DOCKER_USER if docker else chain.chain} -i $i -o $o -j ACCEPT"
     command = f"for i in {names}; do for o in {names}; do {rule}; done; done"
     return command if docker else f"{command}; {_KEEP}"

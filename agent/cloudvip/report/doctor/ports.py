@@ -2,13 +2,14 @@
 """Check that the node's firewall admits the other nodes, and the clients at the ports that the inventory opens."""
 
 import contextlib
+import ipaddress
 import zlib
 from typing import Any, Dict, Iterator, List, Mapping, Optional, Sequence, Tuple
 
 from cloudvip.base import port_sets
 from cloudvip.base.findings import PLAYBOOK, Finding, Level, defect, ok, untested
 from cloudvip.base.netdev import name_of
-from cloudvip.base.packet_filter import BaseChain, Packet, Ruleset
+from cloudvip.base.packet_filter import DOCKER_USER, BaseChain, Packet, Ruleset
 from cloudvip.base.process import ProcessError, TimedOutError
 from cloudvip.engines.peers import peers
 from cloudvip.report.doctor.node import ExaminedNode
@@ -20,6 +21,12 @@ _REMEDY = f"{PLAYBOOK}; if the port stays closed, a rule or a firewall of your o
 _SHOWN = 3
 # The number of different labels for closed ports. A node's fitness lists them, and has to fit into a packet.
 _LABELS = 32
+# A client that no `from` names, unless it names everyone. The addresses are reserved for benchmarks.
+_STRANGER, _IPV6_STRANGER = "198.18.0.1", "2001:2::1"
+_PUBLISHED_REMEDY = (
+    f"admit only those clients in the chain for forwarded packets, which for Docker is {DOCKER_USER}, or run the "
+    "container in the host's network. If everyone may connect, write that into `from`"
+)
 _Port = Mapping[str, Any]
 
 
@@ -51,6 +58,7 @@ def examine_clients(node: ExaminedNode) -> Iterator[Finding]:
     try:
         ruleset = Ruleset()
         found = [finding for group in node.config.groups for finding in _examine_group(node, ruleset, group, ports)]
+        found += [] if node.only_failures else _examine_published(node, ruleset, ports)
     except ProcessError as error:
         # A holder must not give way to a node that only has not noticed the same defect in time.
         if node.only_failures and isinstance(error, TimedOutError):
@@ -80,6 +88,29 @@ def _examine_group(node: ExaminedNode, ruleset: Ruleset, group: str, ports: Sequ
         yield Finding(Level.FAILURE, ENGINE, text, _REMEDY, kind=UNSERVED, groups=(group,))
     for where, texts in doubtful.items():
         yield untested(_SUBJECT, f"the firewall may close {_named(texts)} in {where}", f"try it as a client; {_REMEDY}")
+
+
+def _examine_published(node: ExaminedNode, ruleset: Ruleset, ports: Sequence[_Port]) -> Iterator[Finding]:
+    """Yield a finding for the ports that a container publishes, so that the firewall does not apply their `from`."""
+    texts = []
+    for vip in node.vips:
+        own = [port for port in ports if port["address"] == vip.address]
+        stranger = _IPV6_STRANGER if vip.ipv6 else _STRANGER
+        for_all = [port for port in own if ipaddress.ip_address(stranger) in ipaddress.ip_network(port["source"])]
+        for port in own:
+            public = (port_sets.parse(each["ports"]) for each in for_all if each["protocol"] == port["protocol"])
+            packet = Packet(name_of(node.interfaces, vip), "", port["source"], port["protocol"], 0, vip.address)
+            # The rules are already evaluated for the client's packet, so a port without NAT costs nothing more.
+            limited = port_sets.parse(port["ports"]) & ~port_sets.union(public) & ruleset.translated_ports(packet)
+            client = port["source"].partition("/")[0]
+            if limited and limited & ruleset.published_ports(packet._replace(source=stranger), client):
+                texts.append("{ports}/{protocol} of {address}".format_map(port))
+    if texts:
+        text = f"destination NAT, as for a container, takes {_named(sorted(set(texts)))} past the firewall's `from`"
+        if node.config.site.get("has_security_rules"):
+            yield untested(_SUBJECT, f"only the cloud's rules limit the clients, as {text}", _PUBLISHED_REMEDY)
+        else:
+            yield defect(_SUBJECT, f"{text}, so everyone can connect", _PUBLISHED_REMEDY)
 
 
 def _closing(chains: Sequence[Tuple[int, BaseChain]], wanted: int) -> Optional[BaseChain]:

@@ -85,6 +85,38 @@ def test_the_agent_predicts_from_iptables_rules_whether_clients_reach_a_vips_por
     assert served(node) == versions
 
 
+DOCKER = """iptables -P INPUT DROP; iptables -N DOCKER-USER; iptables -A FORWARD -j DOCKER-USER
+iptables -t nat -A PREROUTING -m addrtype --dst-type LOCAL -p tcp --dport 443 -j DNAT --to-destination 172.17.0.2
+"""
+PUBLISHING = f"""nft -f - <<END
+{nftables("counter")}
+table ip d {{ chain p {{ type nat hook prerouting priority -100; tcp dport 443 dnat to 172.17.0.2; }}; }}
+add table ip own; add set ip own clients {{ type ipv4_addr; }}
+add chain ip own f {{ type filter hook forward priority 0; }}
+END
+"""
+
+
+@pytest.mark.parametrize(
+    ("publishing", "limit"),
+    [
+        (DOCKER, "iptables -I DOCKER-USER -p tcp -m conntrack --ctorigdstport 443 ! -s 10.0.0.0/16 -j DROP"),
+        (PUBLISHING, "nft add rule ip own f ip saddr != 10.0.0.0/16 drop"),
+        (PUBLISHING, "nft add rule ip own f ct status dnat ip saddr != @clients drop"),
+    ],
+    ids=["iptables", "nftables", "a set"],
+)
+def test_a_port_counts_as_published_until_a_rule_for_forwarding_limits_its_clients(
+    node: Host, publishing: str, limit: str
+) -> None:
+    def published_after(command: str) -> int:
+        node.run("sh", "-ec", command)
+        with ns.enter(f"{node.name}-node"):
+            return Ruleset().published_ports(Packet("near", "", "198.18.0.1", "tcp", 0, ADDRESSES[VIP][0]), "10.0.0.0")
+
+    assert (published_after(publishing), published_after(limit)) == (1 << 443, 0)
+
+
 def test_only_unconnected_udp_sockets_count_as_listening(node: Host) -> None:
     with (
         ns.enter(f"{node.name}-node"),

@@ -146,3 +146,50 @@ def test_a_vip_group_moves_only_to_a_node_whose_firewall_closes_no_more_of_its_p
     assert accepts(only_80, only_80)
     assert not accepts(none, only_80)
     assert not accepts(only_443, only_80)
+
+
+DOCKER = [
+    ":FORWARD DROP [0:0]",
+    ":DOCKER-USER - [0:0]",
+    "-A FORWARD -j DOCKER-USER",
+    "-A FORWARD -d 172.17.0.2/32 ! -i docker0 -o docker0 -p tcp -m tcp --dport 8080 -j ACCEPT",
+]
+NAT = ["*nat", ":PREROUTING ACCEPT [0:0]", ":DOCKER - [0:0]", "-A PREROUTING -m addrtype --dst-type LOCAL -j DOCKER"]
+PUBLISH = "-A DOCKER ! -i docker0 -p tcp -m tcp --dport 80 -j DNAT --to-destination 172.17.0.2:8080"
+
+
+@pytest.mark.parametrize(
+    ("source", "own", "translation", "is_named"),
+    [
+        ("10.0.0.0/8", [], PUBLISH, True),
+        ("10.0.0.0/8", ["-A DOCKER-USER -j RETURN"], PUBLISH.replace("! -i", f"-d {SHOP}/32 ! -i"), True),
+        ("0.0.0.0/0", [], PUBLISH, False),
+        ("10.0.0.0/8", [], PUBLISH.replace("dport 80", "dport 81"), False),
+        ("10.0.0.0/8", [], PUBLISH.replace("! -i", "-d 127.0.0.1/32 ! -i"), False),
+        ("10.0.0.0/8", [], PUBLISH.replace("! -i", "-s 10.0.0.0/8 ! -i"), False),
+        ("10.0.0.0/8", [], "-A PREROUTING -p tcp --dport 80 -j REDIRECT --to-ports 8080", False),
+        # The user's own rules admit everyone anyway.
+        ("10.0.0.0/8", ["-A INPUT -j ACCEPT"], PUBLISH, False),
+        ("10.0.0.0/8", ["-A DOCKER-USER ! -s 10.0.0.0/8 -o docker0 -j DROP"], PUBLISH, False),
+        ("10.0.0.0/8", ["-A DOCKER-USER -m set ! --match-set clients src -j DROP"], PUBLISH, False),
+        ("10.0.0.0/8", ["-A FORWARD -s 10.0.0.0/8 -o podman0 -j ACCEPT"], PUBLISH, False),
+    ],
+)
+def test_a_port_that_a_container_publishes_to_more_clients_than_those_in_from_is_a_defect(
+    bench, rules, source, own, translation, is_named
+):
+    declare(bench, "80", source=source)
+    rules += [*DOCKER, accept("80", source), *own, *NAT, translation]
+
+    found = [(each.kind, each.text) for each in doctor(bench.mover) if "`from`" in each.text]
+
+    assert [kind for kind, _text in found] == ["defect"] * is_named
+    assert all(f"port 80/tcp of {SHOP}" in text for _kind, text in found)
+
+
+def test_a_published_port_is_only_untested_where_the_clouds_rules_apply_from_too(bench, rules):
+    declare(bench, "80")
+    bench.amend(site={**bench.mover.config().site, "has_security_rules": True})
+    rules += [*DOCKER, accept("80"), *NAT, PUBLISH]
+
+    assert [each.kind for each in doctor(bench.mover) if "`from`" in each.text] == ["untested"]
