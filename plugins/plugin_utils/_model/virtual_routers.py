@@ -41,17 +41,20 @@ def virtual_router_ids(
             problems.add(variable, value, f"one of the groups {', '.join(known)}{suggest(group, known)}")
     if not engine_named(settings.engine).has_virtual_routers:
         return ids
-    owners: dict[int, str] = {}
-    free = next((str(number) for number in range(1, VIRTUAL_ROUTER_IDS + 1) if number not in ids.values()), "…")
-    for group, number in ids.items():
-        owner = owners.setdefault(number, group)
-        if owner != group:
-            by_hand = group in [str(written).lower() for written in given]
-            variable = (
-                f"cloudvip_virtual_router_ids.{group}" if by_hand else f"The virtual router id of group '{group}'"
-            )
-            expectation = f"an id of its own: group '{owner}' has this one; write cloudvip_virtual_router_ids: "
-            problems.add(variable, number, f"{expectation}{{{group}: {free}}}")
+    by_hand = [str(written).lower() for written in given]
+    owners = {number: group for group, number in reversed(ids.items())}
+    colliding = [group for group, number in ids.items() if owners[number] != group]
+    free = (number for number in range(1, VIRTUAL_ROUTER_IDS + 1) if number not in owners)
+    # Each message has the variable's whole new value, because a user pastes only one of them.
+    wanted: dict[str, object] = {group: ids[group] for group in by_hand if group in ids}
+    wanted |= {group: next(free, "…") for group in colliding}
+    remedy = ", ".join(f"{group}: {number}" for group, number in wanted.items())
+    for group in colliding:
+        variable = (
+            f"cloudvip_virtual_router_ids.{group}" if group in by_hand else f"The virtual router id of group '{group}'"
+        )
+        expectation = f"an id of its own: group '{owners[ids[group]]}' has this one"
+        problems.add(variable, ids[group], f"{expectation}; write cloudvip_virtual_router_ids: {{{remedy}}}")
     return ids
 
 
