@@ -61,6 +61,7 @@ def document(cloud: Cloud, pki: Pki, instance: Instance) -> dict[str, Any]:
                 "virtualRouterIp": str(cloud.subnets[v.subnet_id].gateway),
                 "subnetCidrBlock": str(cloud.subnets[v.subnet_id].cidr),
                 **_ipv6(cloud.subnets[v.subnet_id]),
+                **_blocks(cloud.subnets[v.subnet_id]),
             }
             for v in cloud.vnics.values()
             if v.instance_id == instance.id
@@ -75,6 +76,17 @@ def document(cloud: Cloud, pki: Pki, instance: Instance) -> dict[str, Any]:
 
 def _ipv6(subnet: Subnet) -> dict[str, str]:
     return {"ipv6SubnetCidrBlock": str(subnet.ipv6[0]), "ipv6VirtualRouterIp": "fe80::1"} if subnet.ipv6 else {}
+
+
+def _blocks(subnet: Subnet) -> dict[str, Any]:
+    """Describe a subnet with several blocks as Oracle's example does: by lists, the text "null", and unabridged."""
+    if not subnet.further_cidrs:
+        return {}
+    return {
+        "subnetCidrBlocks": [str(block) for block in (subnet.cidr, *subnet.further_cidrs)],
+        "ipv6SubnetCidrBlock": "null",
+        "ipv6SubnetCidrBlocks": [block.exploded for block in subnet.ipv6],
+    }
 
 
 def _look_up(tree: Any, path: str) -> Any:

@@ -6,7 +6,9 @@ The HTTP client also serves AWS and OpenStack. This runs on the nodes: Python 3.
 """
 
 import base64
+import contextlib
 import http.client
+import ipaddress
 import json
 import re
 import time
@@ -145,15 +147,44 @@ def _needed(body: Mapping[str, Any], key: str, path: str, kind: type = str) -> A
     return body[key]
 
 
+def _blocks(entry: Mapping[str, Any], key: str) -> List[Any]:
+    """Return the networks in the field `key` of a VNIC, and in the list of all blocks that newer responses have too.
+
+    A subnet without such a block has a placeholder, such as the text "null".
+    """
+    listed, found = entry.get(key + "s"), []
+    for block in (entry.get(key), *(listed if isinstance(listed, list) else ())):
+        with contextlib.suppress(ValueError):
+            found += [ipaddress.ip_network(block)] if isinstance(block, str) and "/" in block else []
+    return sorted(set(found), key=found.index)
+
+
 def _has_ipv4(entry: Mapping[str, Any]) -> bool:
     """Return whether a VNIC has or should have a private IPv4 address. VLAN and IPv6-only VNICs cannot be used."""
-    in_ipv4_subnet = "/" in (entry.get("subnetCidrBlock") or "")
+    in_ipv4_subnet = bool(_blocks(entry, "subnetCidrBlock"))
     return bool(entry.get("privateIp")) or (in_ipv4_subnet and not entry.get("ipv6Addresses"))
+
+
+def _subnet_fact(entry: Mapping[str, Any]) -> Dict[str, Any]:
+    """Return the keys for a VNIC's subnet. Its blocks are written as `ip` prints them, because nodes compare them."""
+    ipv4, ipv6 = _blocks(entry, "subnetCidrBlock"), _blocks(entry, "ipv6SubnetCidrBlock")
+    with contextlib.suppress(ValueError):
+        own = ipaddress.ip_address(entry["privateIp"])
+        ipv4 = sorted(ipv4, key=lambda block: own not in block)
+    further = [str(block) for block in ipv4[1:] + ipv6[1:]]
+    ipv6_gateway = entry.get("ipv6VirtualRouterIp")
+    return {
+        "subnet_cidr": str(ipv4[0]) if ipv4 else _needed(entry, "subnetCidrBlock", "vnics/"),
+        "ipv6_subnet_cidr": str(ipv6[0]) if ipv6 else None,
+        **({"further_cidrs": further} if further else {}),
+        "virtual_router_ip": entry["virtualRouterIp"],
+        "ipv6_virtual_router_ip": ipv6_gateway if ":" in str(ipv6_gateway) else None,
+    }
 
 
 def interface_fact(entry: Mapping[str, Any], host: Host) -> Dict[str, Any]:
     """Return an entry of the fact's `vnics`, from a VNIC in the format of Oracle's metadata service."""
-    for key in ("vnicId", "macAddr", "privateIp", "subnetCidrBlock", "virtualRouterIp"):
+    for key in ("vnicId", "macAddr", "privateIp", "virtualRouterIp"):
         _needed(entry, key, "vnics/")
     mac = entry["macAddr"].lower()
     interface = host.interfaces.get(mac)
@@ -172,10 +203,7 @@ def interface_fact(entry: Mapping[str, Any], host: Host) -> Dict[str, Any]:
         "vnic_id": entry["vnicId"],
         "mac": mac,
         "private_ip": entry["privateIp"],
-        "subnet_cidr": entry["subnetCidrBlock"],
-        "ipv6_subnet_cidr": entry.get("ipv6SubnetCidrBlock"),
-        "virtual_router_ip": entry["virtualRouterIp"],
-        "ipv6_virtual_router_ip": entry.get("ipv6VirtualRouterIp"),
+        **_subnet_fact(entry),
         "interface": interface,
         "addressed": addressed and (is_in_use or not (needs_ocid or is_automatic)),
         **persistence,

@@ -91,7 +91,7 @@ options:
         description: The name of the entry in error messages. By default, the option's name and index.
         type: str
 notes:
-  - A VNIC holds at most 64 IPv4 addresses, including its primary one, and 32 IPv6 addresses. The module fails if more
+  - A VNIC holds at most 65 IPv4 addresses, including its primary one, and 32 IPv6 addresses. The module fails if more
     entries than that name the same VNIC.
   - Without the permission C(PUBLIC_IP_READ), the cloud answers as if a private IP had no public IP. With
     O(private_ips[].state=absent), the module then cannot notice the public IP.

@@ -134,6 +134,13 @@ ansible_facts:
             ipv6_subnet_cidr:
               description: The IPv6 network of the subnet, null where it has none.
               type: str
+            further_cidrs:
+              description: The subnet's other IPv4 and IPv6 blocks.
+              returned: in Oracle Cloud, if there are any
+              type: list
+              elements: str
+              sample: [198.51.100.0/24]
+              version_added: "0.9.0"
             answers_for_others:
               description: Whether neighbours may send ARP requests to this interface for an address on another one,
                 such as C(lo).

@@ -148,7 +148,7 @@ class Addresses(Network):
             address = IPv4Address(wanted)
         except ValueError as error:
             raise invalid(f"{wanted!r} is not an IPv4 address.") from error
-        if not first <= address <= last:
+        if not any(block[1] < address < block[-1] for block in (subnet.cidr, *subnet.further_cidrs)):
             raise invalid(f"The private IP {address} is not an available address of the subnet's CIDR {subnet.cidr}.")
         if address in used:
             raise ApiError(409, "Conflict", f"The private IP {address} is already in use in the subnet {subnet.id}.")

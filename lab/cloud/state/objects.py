@@ -12,7 +12,7 @@ from lab.cloud.records import Tags, changed, new_etag, now
 from lab.cloud.security import Memberships
 from lab.topology import ocid
 
-ADDRESSES_PER_VNIC = 64
+ADDRESSES_PER_VNIC = 65
 """The limit of private IPs per VNIC, including the primary one."""
 IPV6_PER_VNIC = 32
 VNICS_PER_INSTANCE = 8
@@ -39,6 +39,8 @@ class Instance:
 
 @dataclass(frozen=True)
 class Subnet:
+    """A subnet. The API and the metadata service know its `further_cidrs`; the data plane does not."""
+
     id: str
     name: str
     cidr: IPv4Network
@@ -49,6 +51,7 @@ class Subnet:
     time_created: str
     compartment_id: str = COMPARTMENT_ID
     prohibits_public_ips: bool = False
+    further_cidrs: tuple[IPv4Network, ...] = ()
     etag: str = field(default_factory=new_etag)
 
 
@@ -67,6 +70,7 @@ class Vnic:
     time_created: str
     skip_source_dest_check: bool = False
     hostname_label: str | None = None
+    route_table_id: str | None = None
     nsg_ids: Memberships = field(default_factory=dict)
     freeform_tags: Tags = field(default_factory=dict)
     defined_tags: Tags = field(default_factory=dict)
@@ -101,6 +105,8 @@ class Address:
     lifetime: Lifetime
     display_name: str
     time_created: str
+    route_table_id: str | None = None
+    prefix_length: int | None = None
     freeform_tags: Tags = field(default_factory=dict)
     defined_tags: Tags = field(default_factory=dict)
     etag: str = field(default_factory=new_etag)

@@ -76,12 +76,14 @@ def security_view(
     interfaces: Mapping[str, Sequence[RuleSet] | None],
     needs_stateless: bool = False,
     address_pairs: Mapping[str, Sequence[str]] | None = None,
+    route_tables: Mapping[str, str] | None = None,
 ) -> dict[str, Any]:
     """Return the key `security` of a module's result.
 
     :param interfaces: the lists and groups of each interface by its ID; None if the cloud does not filter its packets
     :param needs_stateless: whether only stateless rules are known to admit a connection that another interface began
     :param address_pairs: the only foreign source addresses that an interface may send, for those that have a limit
+    :param route_tables: the route tables that apply in place of a subnet's, by interface ID and by address
     """
     every = {each.id: each for sets in interfaces.values() for each in sets or ()}
     return {
@@ -89,6 +91,7 @@ def security_view(
         "sets": {key: {**each._asdict(), "rules": list(map(_as_list, each.rules))} for key, each in every.items()},
         "needs_stateless": needs_stateless,
         "address_pairs": dict(address_pairs or {}),
+        "route_tables": dict(route_tables or {}),
     }
 
 

@@ -159,7 +159,7 @@ class NetworkApi(Caller):
         is_private = bool(item.get("prohibit_public_ip_on_vnic"))
         lists, name = item.get_or_unknown("security_list_ids"), item.get("display_name") or ""
         vcn_id, compartment_id = item.require("vcn_id"), item.require("compartment_id")
-        return OciSubnet(subnet_id, vcn_id, compartment_id, is_private, cidrs, lists, name)
+        return OciSubnet(subnet_id, vcn_id, compartment_id, is_private, cidrs, lists, name, item.get("route_table_id"))
 
     def routes(self, vcn_id: str, compartment_id: str) -> list[ListedRouteRule]:
         """Return the rules of all route tables that a VCN has in a compartment."""
@@ -296,6 +296,7 @@ def _vnic(item: Item) -> Vnic:
         tags=item.get_or_unknown("freeform_tags"),
         group_ids=tuple(group_ids) if is_known(group_ids) else group_ids,
         etag=item.etag,
+        route_table_id=item.get("route_table_id"),
     )
 
 
@@ -303,6 +304,7 @@ def _private_ip(item: Item, kind: Family) -> PrivateIpRecord:
     state, lifetime = item.get("ip_state"), item.get("lifetime")
     # Only a reserved private IP can be unassigned. Regions without reservations send neither ip_state nor lifetime.
     is_unassigned = item.get("vnic_id") is None and (state == "AVAILABLE" or (state is None and lifetime == RESERVED))
+    length = item.get("cidr_prefix_length")
     return PrivateIpRecord(
         id=item.require("id"),
         address=item.require("ip_address"),
@@ -315,6 +317,8 @@ def _private_ip(item: Item, kind: Family) -> PrivateIpRecord:
         tags=item.get_or_unknown("freeform_tags"),
         compartment_id=item.get("compartment_id"),
         defined_tags=item.get_or_unknown("defined_tags"),
+        prefix_length=length if length and length < (32 if kind == "IPv4" else 128) else None,
+        route_table_id=item.get("route_table_id"),
     )
 
 

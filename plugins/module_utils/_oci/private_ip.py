@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
-from ipaddress import ip_address
+from ipaddress import ip_address, ip_network
 from typing import Any, Literal
 
 from .._cloud.ownership import CLUSTER_TAG, Mark, plan_removal
@@ -170,6 +170,7 @@ def plan(
     before: dict[str, Any] = {}
     after: dict[str, Any] = {}
     todo = Plan(problems=_address_limit_problems(requests, current), diff={"before": before, "after": after})
+    todo.problems += _range_problems(requests, current)
     found = {(p.subnet_id, p.address): p for p in current}
     # A region supports reserved private IPs entirely or not at all, so one private IP with a lifetime proves it.
     reserving = any(p.lifetime is not None for p in current) if current else None
@@ -308,6 +309,18 @@ def _problem(
             "Set allow_reassociation to move it"
         )
     return None
+
+
+def _range_problems(requests: Sequence[PrivateIpRequest], current: Iterable[PrivateIpRecord]) -> list[str]:
+    """Return an error for each wanted address in a private IP that is a range, which OCI moves only as a whole."""
+    ranges = [(p, ip_network((p.address, p.prefix_length), strict=False)) for p in current if p.prefix_length]
+    return [
+        f"{request.label} = {request.address!r}: expected a single address; it is in the range {block} ({found.id}), "
+        "which would move as a whole. Choose an address outside of that range"
+        for request in requests
+        for found, block in ranges
+        if request.state == "present" and ip_address(request.address) in block and found.subnet_id == request.subnet_id
+    ]
 
 
 def _address_limit_problems(requests: Sequence[PrivateIpRequest], current: Iterable[PrivateIpRecord]) -> list[str]:

@@ -14,7 +14,7 @@ Family = Literal["IPv4", "IPv6"]
 # Defined tags: the values by namespace, then by key.
 DefinedTags = Mapping[str, Mapping[str, str]]
 
-PER_VNIC: Mapping[Family, int] = {"IPv4": 64, "IPv6": 32}
+PER_VNIC: Mapping[Family, int] = {"IPv4": 65, "IPv6": 32}
 """How many addresses a VNIC can hold, including its primary one."""
 GROUPS_PER_VNIC = 5
 
@@ -47,6 +47,8 @@ class PrivateIpRecord:
 
     :param vnic_id: None while the address is unassigned
     :param lifetime: None in regions without reserved private IPs, where all private IPs are ephemeral
+    :param prefix_length: of the range of addresses that begins at `address`; None for a single address
+    :param route_table_id: the route table that replaces the VNIC's and the subnet's, if any
     """
 
     id: str
@@ -59,6 +61,8 @@ class PrivateIpRecord:
     tags: Mapping[str, str] = field(default_factory=dict)
     compartment_id: str | None = None
     defined_tags: DefinedTags = field(default_factory=dict)
+    prefix_length: int | None = None
+    route_table_id: str | None = None
 
     @property
     def family(self) -> Family:
@@ -82,6 +86,7 @@ class OciSubnet:
     cidrs: tuple[str, ...] = ()
     security_list_ids: Sequence[str] = ()
     name: str = ""
+    route_table_id: str | None = None
 
 
 @dataclass(frozen=True)
@@ -99,6 +104,7 @@ class Vnic:
     tags: Mapping[str, str]
     group_ids: tuple[str, ...]
     etag: str | None = field(compare=False)
+    route_table_id: str | None = field(default=None, kw_only=True)
 
 
 @dataclass(frozen=True)

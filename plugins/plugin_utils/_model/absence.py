@@ -51,7 +51,7 @@ def member_facts(
 
 
 def _remembered(interface: Mapping[str, Any]) -> dict[str, Any]:
-    optional = (key for key in ("other_addresses", "routed_networks") if key in interface)
+    optional = (key for key in ("other_addresses", "routed_networks", "further_cidrs") if key in interface)
     return {key: interface.get(key) for key in (*_INTERFACE_KEYS, *optional)}
 
 
@@ -115,7 +115,10 @@ def stored_facts(
             "site": peer_fact["site"],
         }
         for name, address in pods:
-            if not any(address in ip_network(interface["subnet_cidr"]) for interface in kept["vnics"]):
+            blocks = (
+                block for each in kept["vnics"] for block in (each["subnet_cidr"], *each.get("further_cidrs", ()))
+            )
+            if not any(address in ip_network(block) for block in blocks):
                 problems.add(
                     f"cloudvip_pods ({name})",
                     str(address),

@@ -28,6 +28,7 @@ class Port:
     :param id: the interface's ID in the cloud
     :param others: on a host outside of a cloud, the interface's addresses in further subnets
     :param routed: for an interface with only a /32, the networks around it, which it reaches through a gateway
+    :param further: the other blocks of a cloud's subnet, in which the node has no address and to which it has no route
     """
 
     id: str
@@ -39,10 +40,11 @@ class Port:
     ipv6_subnet: IPv6Network | None = None
     others: tuple[IPv4Interface | IPv6Interface, ...] = ()
     routed: tuple[Network, ...] = ()
+    further: tuple[Network, ...] = ()
 
     def networks(self, version: int) -> list[Network]:
         """Return the port's subnets of one IP version (4 or 6)."""
-        every = dict.fromkeys([self.subnet, self.ipv6_subnet, *(own.network for own in self.others)])
+        every = dict.fromkeys([self.subnet, self.ipv6_subnet, *(own.network for own in self.others), *self.further])
         return [network for network in every if network and network.version == version]
 
     def network_of(self, address: Address) -> Network | None:
@@ -63,6 +65,7 @@ class Port:
             ipv6_subnet=IPv6Network(fact["ipv6_subnet_cidr"]) if fact.get("ipv6_subnet_cidr") else None,
             others=tuple(ip_interface(str(own)) for own in fact.get("other_addresses") or ()),
             routed=tuple(ip_network(str(network)) for network in fact.get("routed_networks") or ()),
+            further=tuple(ip_network(str(block)) for block in fact.get("further_cidrs") or ()),
         )
 
 
@@ -213,6 +216,8 @@ def _check_address(vip: VipEntry, node: str, port: Port, problems: Problems) -> 
     reserved: dict[Address | None, str] = {port.gateway: "the gateway", subnet.network_address: "the network address"}
     if subnet.version == 4:
         reserved[subnet.broadcast_address] = "the broadcast address"
+    if subnet in port.further:
+        reserved[subnet.network_address + 1] = "the gateway"
     if vip.address in reserved:
         expectation = f"a free host address of {subnet}: this one is {reserved[vip.address]}"
         problems.add(f"{vip.label}.address", vip.raw["address"], expectation)

@@ -35,6 +35,8 @@ def routing_of(
     groups = _routed_groups(vips, bindings)
     configured = [vip for vip in vips if any(vip.router_settings)]
     _check_overlaps(vips, ports, problems)
+    for vip in (vip for vip in vips if vip.group in groups and vip.address.version == 4):
+        _check_block(vip, bindings[vip.name], ports, problems)
     for vip in configured:
         _check_next_hops(vip, vips, bindings[vip.name], ports, problems)
         _check_interface(vip, vips, bindings, ports, problems)
@@ -154,17 +156,27 @@ def _check_overlaps(vips: Sequence[VipEntry], ports: Ports, problems: Problems) 
             problems.add(f"{network.label}.destination", str(network.destination), expectation)
 
 
+def _check_block(vip: VipEntry, bound: Mapping[str, Port], ports: Ports, problems: Problems) -> None:
+    """Refuse a router's VIP in a further block whose hosts the router would seek by its default route's interface."""
+    for node, port in bound.items():
+        if port != ports[node][0] and (block := port.network_of(vip.address)) in port.further:
+            reason = f"the block of {node}'s own address: it would not forward to {block} by {port.interface}"
+            problems.add(f"{vip.label}.address", vip.raw["address"], f"an address in {port.subnet}, {reason}")
+            return
+
+
 def _check_next_hops(
     vip: VipEntry, vips: Sequence[VipEntry], bound: Mapping[str, Port], ports: Ports, problems: Problems
 ) -> None:
     """Refuse a VIP's networks whose next hop is missing, outside of the VIP's subnet, or an address of this cluster."""
     own = {other.address for other in vips} | {port.address for each in ports.values() for port in each}
     for node, port in bound.items():
+        attached = [each for each in port.networks(4) if each not in port.further]
         for network in vip.router_settings.networks:
             if network.via is None and port.gateway is None:
                 expectation = f"the router that leads there: {node} knows no gateway on {port.interface}"
-            elif network.via and not port.network_of(network.via):
-                expectation = f"a router in {' or '.join(map(str, port.networks(4)))}, the subnet of {vip.name}"
+            elif network.via and not any(network.via in each for each in attached):
+                expectation = f"a router in {' or '.join(map(str, attached))}, the subnet of {vip.name}"
             elif network.via in own:
                 expectation = "the address of another router, not one of this cluster"
             else:

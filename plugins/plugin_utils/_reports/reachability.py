@@ -13,6 +13,7 @@ from ...module_utils._cloud.rule_sets import Rule
 from .._security import servers
 from .._security.admission import INGRESS
 from .._security.links import NOT_FOR_CLIENTS, Link, RuleFinding, SecurityView, matched_by
+from .._security.route_tables import own_tables
 from .._security.routers import Router
 from .._security.servers import LinkClients
 from .._security.tracking import needs_tracking
@@ -85,7 +86,7 @@ def unreachable_services(cluster: ClusterStatuses) -> Iterator[RuleFinding]:
 
 
 def defects(cluster: ClusterStatuses) -> Iterator[RuleFinding]:
-    """Yield the other faults of the security rules, which cost only some clients or their connections."""
+    """Yield the other faults of the security rules and route tables, which cost only some connections."""
     view = cluster.security
     for holder, group in _held(cluster):
         # If a run would restore the cluster's own group, a rule of the user's is the wrong remedy.
@@ -97,6 +98,7 @@ def defects(cluster: ClusterStatuses) -> Iterator[RuleFinding]:
             yield from (each for each in refused if not (each.is_certain and each.is_declared))
             # After a failover to a node with narrower rules, the former holder is the only evidence of lost clients.
             yield from (each for each in _compared(cluster, group, holder, (node, holder)) if each.is_certain)
+        yield from own_tables(view, group)
         router = Router(view, holder)
         yield from router.lacks_address_pairs(group)
         if group == view.synced_group:

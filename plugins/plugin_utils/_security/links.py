@@ -55,6 +55,7 @@ class NodeInterface(NamedTuple):
     """A node's interface with the security lists and groups that apply to it.
 
     :param address_pairs: the networks whose packets it may forward; None if there is no such limit
+    :param route_table: the table that applies to its packets in place of its subnet's; empty if there is none
     """
 
     node: str
@@ -62,6 +63,7 @@ class NodeInterface(NamedTuple):
     address: str
     sets: tuple[RuleSet, ...]
     address_pairs: tuple[str, ...] | None = None
+    route_table: str = ""
 
     def __str__(self) -> str:
         return f"{self.node}'s interface {self.name} ({self.address})"
@@ -117,12 +119,14 @@ class SecurityView:
     :param synced_group: the VIP group whose connections survive a failover, if any
     :param needs_stateless: see `security_view` of the modules
     :param own: the connections with the nodes themselves
+    :param route_tables: see `security_view` of the modules
     """
 
     links: Sequence[Link] = ()
     synced_group: str = ""
     needs_stateless: bool = False
     own: ConnectionSet = field(default_factory=ConnectionSet)
+    route_tables: Mapping[str, str] = field(default_factory=dict)
 
     @classmethod
     def of(cls, data: Data) -> SecurityView:
@@ -130,17 +134,20 @@ class SecurityView:
         if not data:
             return cls()
         sets = {key: RuleSet.of(each) for key, each in data["sets"].items()}
+        tables = data["route_tables"]
 
         def interfaces(link: Data) -> Iterator[NodeInterface]:
             for node, (key, name, address) in link["interfaces"].items():
                 if key in data["interfaces"]:
                     ids, pairs = data["interfaces"][key], data["address_pairs"].get(key)
                     own = (_UNFILTERED,) if ids is None else tuple(map(sets.__getitem__, ids))
-                    yield NodeInterface(node, name, address, own, None if pairs is None else tuple(pairs))
+                    yield NodeInterface(
+                        node, name, address, own, None if pairs is None else tuple(pairs), tables.get(key, "")
+                    )
 
         links = [Link(**{**link, "interfaces": {i.node: i for i in interfaces(link)}}) for link in data["links"]]
         own = between(each.address for link in links for each in link.interfaces.values())
-        return cls(links, data["synced_group"], data["needs_stateless"], own)
+        return cls(links, data["synced_group"], data["needs_stateless"], own, tables)
 
     def declares_routing(self, group: str) -> bool:
         """Return whether the inventory says what a VIP group forwards. VIPs in several subnets only suggest that."""

@@ -12,10 +12,17 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.session import OciSession
 
 from lab.cloud.names import TENANCY_ID
-from lab.cloud.state import RouteRule
+from lab.cloud.state import Cloud, RouteRule
 from lab.cloud.testing import Running
 from lab.topology import Topology, ocid
 from tests.unit.omissions import instant_patience
+
+
+def amend(cloud: Cloud, key: str, **changes: Any) -> None:
+    """Replace fields of a VNIC or an address that the emulated API cannot set."""
+    tables: tuple[Any, ...] = (cloud.vnics, cloud.private_ips, cloud.ipv6s)
+    (records,) = (each for each in tables if key in each)
+    records[key] = replace(records[key], **changes)
 
 
 class World:

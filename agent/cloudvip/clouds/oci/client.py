@@ -50,6 +50,7 @@ class PrivateIp(NamedTuple):
     address: str
     vnic_id: Optional[str]
     is_primary: bool = False
+    is_range: bool = False
 
 
 def canonical(address: str) -> str:
@@ -68,7 +69,8 @@ def as_private_ip(data: Any, call: str, ours: Collection[str]) -> PrivateIp:
     except (OSError, ValueError):
         raise MissingFieldError(call, "valid ipAddress") from None
     is_primary = object_id not in ours and ":" not in address and required(data, call, "isPrimary", bool)
-    return PrivateIp(object_id, address, vnic_of(data, call), is_primary)
+    is_range = object_id not in ours and data.get("cidrPrefixLength") not in (None, 128 if ":" in address else 32)
+    return PrivateIp(object_id, address, vnic_of(data, call), is_primary, is_range)
 
 
 def vnic_of(data: Any, call: str) -> Optional[str]:
@@ -95,6 +97,8 @@ def missing(vip: Vip, found: Optional[PrivateIp]) -> str:
     """Return why no node can claim the VIP, or "". `found` is the object that has its address, if there is one."""
     if found is None:
         return f"the {'IPv6' if vip.ipv6 else 'private IP'} {vip.address} does not exist in {ids(vip).subnet_id}"
+    if found.is_range:
+        return f"{vip.address} is part of the range {found.id}, which would move as a whole"
     # Oracle may give a free address to any new VNIC as its primary address, which cannot be moved.
     return f"{vip.address} is the primary address of {found.vnic_id}" if found.is_primary else ""
 

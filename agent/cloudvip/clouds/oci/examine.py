@@ -158,11 +158,13 @@ def _vnic(node: NodeView, name: str, vip: Vip, attached: Dict[str, Any]) -> Iter
     elif mac != vip.mac:
         yield failure(name, f"{vnic_id} has the MAC address {mac}, in the configuration {vip.mac}", PLAYBOOK)
     for ours in node.vips:
-        cidr = vnic.get("ipv6SubnetCidrBlock" if ours.ipv6 else "subnetCidrBlock")
-        if ids(ours).vnic_id != vnic_id or not cidr:
+        key = "ipv6SubnetCidrBlock" if ours.ipv6 else "subnetCidrBlock"
+        # Newer responses also list all blocks. A subnet without a block has a placeholder, such as the text "null".
+        blocks = sorted({each for each in (vnic.get(key), *(vnic.get(key + "s") or ())) if "/" in str(each)})
+        if ids(ours).vnic_id != vnic_id or not blocks:
             continue
-        if ipaddress.ip_address(ours.address) not in ipaddress.ip_network(cidr):
-            text = f"{ours.address} is not in the VNIC's subnet {cidr}, so the API will not move it here"
+        if not any(ipaddress.ip_address(ours.address) in ipaddress.ip_network(each) for each in blocks):
+            text = f"{ours.address} is not in the VNIC's subnet {', '.join(blocks)}, so the API will not move it here"
             yield failure(name, text, "correct the VIP's address or interface in the inventory")
 
 

@@ -100,5 +100,20 @@ def view(snapshot: TenancySnapshot) -> dict[str, Any]:
         except ModuleError as error:
             return [RuleSet("VNIC", vnic.id, problem=str(error))]
 
-    serving = (key for key in snapshot.cluster.serving if key in snapshot.vnics)
-    return security_view({key: sets_of(snapshot.vnics[key]) for key in serving}, needs_stateless=True)
+    serving = [snapshot.vnics[key] for key in snapshot.cluster.serving if key in snapshot.vnics]
+    sets = {vnic.id: sets_of(vnic) for vnic in serving}
+    return security_view(sets, needs_stateless=True, route_tables=_route_tables(snapshot, serving))
+
+
+def _route_tables(snapshot: TenancySnapshot, vnics: Sequence[Vnic]) -> dict[str, str]:
+    """Return the tables of the VNICs and of the cluster's addresses. An address's comes first, then its VNIC's."""
+    found = {}
+    for vnic in (vnic for vnic in vnics if vnic.route_table_id):
+        subnet = snapshot.subnets.get(vnic.subnet_id)
+        if not subnet or vnic.route_table_id != subnet.route_table_id:
+            found[vnic.id] = str(vnic.route_table_id)
+    ids = [vnic.id for vnic in vnics]
+    for each in snapshot.private_ips.values():
+        if each.route_table_id and (each.id in snapshot.own_private_ips or each.vnic_id in ids):
+            found[each.address] = each.route_table_id
+    return found

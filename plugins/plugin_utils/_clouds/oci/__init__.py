@@ -34,8 +34,8 @@ CLOUD = CloudRecord(
     has_ports=True,
     vip_keys=("display_name", "tags", "defined_tags", "public_ip", "routes"),
     pods=True,
-    # A VNIC holds 64 IPv4 addresses, its own included, and 32 IPv6 addresses.
-    most_vips={4: 63, 6: 32},
+    # A VNIC holds 65 IPv4 addresses, its own included, and 32 IPv6 addresses.
+    most_vips={4: 64, 6: 32},
     largest_mtu=9000,
     check=fencing.check,
     identity=lambda inputs: ("cloudvip.ha.vnic_facts", {"cloud": "oci", "metadata_url": inputs("node_metadata_url")}),

@@ -9,6 +9,7 @@ import re
 import time
 from collections.abc import Callable, Iterable
 from dataclasses import replace
+from ipaddress import IPv4Network
 from pathlib import Path
 from typing import Any
 
@@ -30,6 +31,7 @@ from tests.unit.agent.conftest import Bench
 from tests.unit.agent.emulated import READ, UPDATE, Node, holders, private_ip
 from tests.unit.agent.fakes import POD1, TRANSIT, break_resolver
 from tests.unit.agent.tapped import Fault
+from tests.unit.plugins.world import amend
 
 POD1_ADDRESS = str(POD1["address"])
 
@@ -197,6 +199,32 @@ def test_a_vip_outside_the_subnet_of_its_vnic_is_a_failure(node: Node) -> None:
 
     assert (finding.level, finding.subject) == (Level.FAILURE, "ens3")
     assert "10.0.0.4 is not in the VNIC's subnet 172.20.136.128/28" in finding.text
+
+
+@pytest.mark.parametrize("address", ["10.9.0.9/24", "2001:db8:0:a02::9/64"])
+def test_a_vip_in_any_block_of_a_subnet_is_in_the_subnet(node: Node, lab: Running, address: str) -> None:
+    key = ocid("subnet", "pod1")
+    lab.cloud.subnets[key] = replace(lab.cloud.subnets[key], further_cidrs=(IPv4Network("10.9.0.0/24"),))
+    address, prefix = address.split("/")
+    create = lab.cloud.create_ipv6 if ":" in address else lab.cloud.create_private_ip
+    made = lab.do(create(vnic_id=node.vnic("ens5"), address=address))
+    node.vips[1] |= {"address": address, "prefix": int(prefix), "private_ip_id": made.id}
+    node.configure()
+
+    assert [finding.text for finding in trouble(node) if finding.subject in ("ens5", "program")] == []
+
+
+def test_a_range_that_has_taken_the_place_of_a_vips_private_ip_is_not_claimed(node: Node, lab: Running) -> None:
+    key = node.vips[1]["private_ip_id"]
+    before = lab.cloud.private_ips[key].vnic_id
+    amend(lab.cloud, key, prefix_length=30)
+    node.vips[1]["private_ip_id"] = ocid("privateip", "deleted")
+    node.configure()
+
+    node.mover.claim("main", 20)
+
+    assert lab.cloud.private_ips[key].vnic_id == before
+    assert any(f"is part of the range {key}" in finding.text for finding in trouble(node))
 
 
 def test_a_renamed_interface_is_a_warning(node: Node) -> None:

@@ -477,3 +477,27 @@ def test_a_truncated_response_is_retried(service: Service, monkeypatch: pytest.M
         client(service, retries=1).get("x")
 
     assert len(service.asked) == 2
+
+
+@pytest.mark.parametrize(
+    ("answer", "expected"),
+    [
+        ({"ipv6SubnetCidrBlock": "null", "ipv6VirtualRouterIp": "null"}, (None, None, None)),
+        ({"ipv6SubnetCidrBlock": "2001:0db8:0000::/64"}, ("2001:db8::/64", None, None)),
+        ({"subnetCidrBlock": "null", "subnetCidrBlocks": ["192.0.2.0/24"]}, (None, None, None)),
+        (
+            {
+                "subnetCidrBlocks": ["198.51.100.0/25", "192.0.2.0/24"],
+                "ipv6SubnetCidrBlock": "null",
+                "ipv6SubnetCidrBlocks": ["2001:0db8:0000:0000:0000:0000:0000:0000/64", "2001:db8:1::/64"],
+                "ipv6VirtualRouterIp": "fe80::1",
+            },
+            ("2001:db8::/64", "fe80::1", ["198.51.100.0/25", "2001:db8:1::/64"]),
+        ),
+    ],
+)
+def test_a_subnets_blocks_are_read_from_lists_and_the_text_null_means_none(answer, expected) -> None:
+    (found,) = _instance_metadata.facts(INSTANCE, [{**VNIC, **answer}], "t", HOST)["vnics"]
+
+    assert found["subnet_cidr"] == "192.0.2.0/24"
+    assert (found["ipv6_subnet_cidr"], found["ipv6_virtual_router_ip"], found.get("further_cidrs")) == expected

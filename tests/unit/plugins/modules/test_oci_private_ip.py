@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+from ipaddress import IPv4Network
 from typing import Any
 
 import oci
@@ -12,7 +13,7 @@ from ansible_collections.cloudvip.ha.plugins.modules.oci_private_ip import main
 
 from lab.cloud.names import COMPARTMENT_ID, FURTHER_COMPARTMENT_ID
 from tests.unit.plugins.modules.conftest import Run
-from tests.unit.plugins.world import World
+from tests.unit.plugins.world import World, amend
 
 # No route rule of the topology targets these addresses.
 POD1, POD2 = "10.0.0.8", "10.0.0.40"
@@ -378,3 +379,34 @@ def test_an_existing_private_ip_that_oci_omits_from_a_listing_is_not_created_aga
     again = run(main, world.connect, private_ips=[wanted])
 
     assert (again["changed"], again["private_ips"]) == (False, made["private_ips"])
+
+
+def test_an_address_is_created_in_a_further_block_of_its_subnet(world: World, run: Run) -> None:
+    world.change_subnet("pod1", further_cidrs=(IPv4Network("10.9.0.0/24"),))
+
+    run(main, world.connect, private_ips=[entry(world, "10.9.0.9", "ens5")])
+
+    assert len(in_cloud(world, "ens5", "10.9.0.9")) == 1
+
+
+@pytest.mark.parametrize(
+    ("first", "length", "address", "refused"),
+    [
+        (POD1, 30, POD1, True),
+        (POD1, 30, "10.0.0.11", True),
+        (POD1_V6, 126, POD1_V6, True),
+        (POD1, 30, "10.0.0.12", False),
+        (POD1, 32, POD1, False),
+        (POD1_V6, 128, POD1_V6, False),
+    ],
+)
+def test_an_address_in_a_private_ip_that_is_a_range_is_refused(
+    world: World, run: Run, first: str, length: int, address: str, refused: bool
+) -> None:
+    key = world.add(first, world.vnic("vr1", "ens5"))
+    amend(world.lab.cloud, key, prefix_length=length)
+
+    answer = run(main, world.connect, private_ips=[entry(world, address, "ens5")])
+
+    assert (f"in the range {first}/{length} ({key})" in answer.get("msg", "")) is refused
+    assert bool(answer.get("failed")) is refused

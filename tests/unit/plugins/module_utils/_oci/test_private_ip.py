@@ -111,11 +111,11 @@ def occupied(count: int) -> list[PrivateIpRecord]:
 
 def test_more_addresses_than_a_vnic_can_hold_are_refused() -> None:
     with pytest.raises(PlanError) as caught:
-        planned(plan, [WANTED, OTHER], occupied(63), {}, {})
+        planned(plan, [WANTED, OTHER], occupied(64), {}, {})
 
     assert caught.value.problems == [
-        "cloudvip_vips (db).address = '192.0.2.51': expected at most 64 IPv4 addresses on VNIC vnic-b: "
-        "it already has 63 other addresses, and 2 are requested"
+        "cloudvip_vips (db).address = '192.0.2.51': expected at most 65 IPv4 addresses on VNIC vnic-b: "
+        "it already has 64 other addresses, and 2 are requested"
     ]
 
 

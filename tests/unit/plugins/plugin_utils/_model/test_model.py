@@ -138,6 +138,18 @@ def test_two_groups_of_a_cluster_do_not_share_a_virtual_router_id() -> None:
     )
 
 
+def test_the_remedy_for_several_equal_virtual_router_ids_ends_all_of_them_and_keeps_the_users_other_ids() -> None:
+    vips = [{**POD1, "name": f"v{i}", "address": f"10.0.{i}.4", "group": f"g{i}"} for i in range(40)]
+
+    found = problems(*vips, engine="keepalived", vnics=None, virtual_router_ids={"g0": 1})
+
+    assert len(found) > 1
+    (remedy,) = {problem.partition("write cloudvip_virtual_router_ids: ")[2] for problem in found}
+    ids = {group: int(number) for group, number in re.findall(r"(\w+): (\d+)", remedy)}
+    assert ids["g0"] == 1
+    assert problems(*vips, engine="keepalived", vnics=None, virtual_router_ids=ids) == []
+
+
 def test_derived_virtual_router_ids_that_collide_are_refused() -> None:
     # 256 groups cannot all have different IDs from 1 to 255.
     vips = [{**POD1, "name": f"v{i}", "address": f"10.0.{i}.4", "group": f"g{i}"} for i in range(256)]
@@ -580,8 +592,8 @@ def many(count: int) -> list[dict[str, Any]]:
     return [{"name": f"v{i}", "address": f"10.1.0.{i + 20}", "prefix": 24} for i in range(count)]
 
 
-@pytest.mark.parametrize(("count", "refused"), [(63, False), (64, True)])
-def test_a_vnic_holds_at_most_63_vips(count: int, refused: bool) -> None:
+@pytest.mark.parametrize(("count", "refused"), [(64, False), (65, True)])
+def test_a_vnic_holds_at_most_64_vips(count: int, refused: bool) -> None:
     facts = vnics()
     for index, node in enumerate(NODES):
         network = {"subnet_cidr": "10.1.0.0/24", "virtual_router_ip": "10.1.0.1", "private_ip": f"10.1.0.{index + 2}"}
@@ -592,7 +604,7 @@ def test_a_vnic_holds_at_most_63_vips(count: int, refused: bool) -> None:
     assert bool(found) is refused
     assert (
         found
-        == ["The cluster has 64 VIPs in 10.1.0.0/24: expected at most 63, all that one interface can hold"] * refused
+        == ["The cluster has 65 VIPs in 10.1.0.0/24: expected at most 64, all that one interface can hold"] * refused
     )
 
 
@@ -753,3 +765,44 @@ def test_a_thousand_vips_are_accepted_and_no_more() -> None:
 
     assert problems(*vips[:1000], vnics=None, cloud="none") == []
     assert problems(*vips * 60, vnics=None, cloud="none") == ["cloudvip_vips has 60060 entries: expected at most 1000"]
+
+
+def with_further_blocks() -> dict[str, Any]:
+    facts = vnics()
+    for fact in facts.values():
+        fact["vnics"][0]["further_cidrs"] = ["10.8.0.0/24"]
+        fact["vnics"][1]["further_cidrs"] = ["10.9.0.0/24", "2001:db8:9::/64"]
+    return facts
+
+
+@pytest.mark.parametrize(
+    ("vip", "interface"),
+    [
+        ({"address": "10.9.0.9/24"}, "ens5"),
+        ({"address": "2001:db8:9::9/64"}, "ens5"),
+        ({"address": "10.8.0.9/24", "routes": [ROUTE]}, "ens3"),
+    ],
+)
+def test_a_vip_may_be_in_a_further_block_of_a_subnet(vip: dict[str, Any], interface: str) -> None:
+    built = model({"name": "shop", **vip}, vnics=with_further_blocks())
+
+    assert built["groups"][0]["vips"][0]["bindings"]["vr2"]["interface"] == interface
+    assert "10.9.0.0/24" in built["members"]["vr2"]["vnics"][1]["further_cidrs"]
+
+
+@pytest.mark.parametrize(
+    ("vip", "expected"),
+    [
+        ({"address": "10.9.0.1/24"}, "this one is the gateway"),
+        ({"address": "10.9.0.9/28"}, "write address: 10.9.0.9/24"),
+        ({"address": "10.9.0.9/24", "routes": [ROUTE]}, "expected an address in 10.0.0.0/28"),
+        (
+            {"address": "10.0.0.4/28", "networks": [{"name": "a", "destination": "192.0.2.0/24", "via": "10.9.0.7"}]},
+            "expected a router in 10.0.0.0/28, the subnet",
+        ),
+    ],
+)
+def test_what_cannot_work_in_a_further_block_is_refused(vip: dict[str, Any], expected: str) -> None:
+    (found,) = problems({"name": "shop", **vip}, vnics=with_further_blocks())
+
+    assert expected in found

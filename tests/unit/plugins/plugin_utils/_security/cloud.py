@@ -73,6 +73,7 @@ class Cloud:
         self.lists, self.groups = [list(DEFAULT) for _ in range(3)], {name: [] for name in self.facts}
         self.own = {place: [] for place in product(self.facts, range(3))}
         self.needs_stateless, self.services, self.pairs = needs_stateless, {}, {}
+        self.route_tables = {}
         self.holder = {"listeners": [], "udp_listeners": []}
 
     def sets(self, name, third):
@@ -85,7 +86,8 @@ class Cloud:
     @property
     def examined(self):
         interfaces = {f"{name}-{third}": self.sets(name, third) for name in self.facts for third in range(3)}
-        security = describe(self.model, self.facts, security_view(interfaces, self.needs_stateless, self.pairs))
+        view = security_view(interfaces, self.needs_stateless, self.pairs, self.route_tables)
+        security = describe(self.model, self.facts, view)
         return json.loads(json.dumps({"security": security}))
 
     @property

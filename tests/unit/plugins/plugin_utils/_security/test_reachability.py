@@ -501,3 +501,26 @@ def test_the_reachability_check_handles_a_thousand_customer_networks_with_securi
 
     assert cloud.is_well(), cloud.verdict()
     assert "and 794 more can open no connection" in cloud.notices()
+
+
+def test_interfaces_with_different_route_tables_are_a_problem_that_fails_no_run():
+    cloud = Cloud(SHOP)
+    cloud.route_tables = {"n2-0": "own", "n2-1": "of-an-interface-without-vips"}
+
+    assert (
+        "a failover of group main changes its routing: n1's interface eth0 (10.0.0.11) has its subnet's route table, "
+        "n2's interface eth0 (10.0.0.12) has the route table own\n"
+    ) in cloud.verdict()
+    assert not judge(cloud.statuses).is_critical
+
+    cloud.route_tables["n1-0"] = "own"
+    assert cloud.is_well()
+
+
+@pytest.mark.parametrize(("address", "name"), [("10.0.0.50", "VIP shop"), ("10.0.0.12", "n2's address 10.0.0.12")])
+def test_an_address_with_a_route_table_of_its_own_is_named_as_untested(address, name):
+    cloud = Cloud(SHOP)
+    cloud.route_tables = {address: "own"}
+
+    assert f"{name} has a route table of its own, own" in cloud.verdict()
+    assert not judge(cloud.statuses).problems
