@@ -37,7 +37,8 @@ def state(cluster, daemon):
 
 
 def serving(cluster):
-    return [node for node in cluster.nodes if cluster.sh(node, f"ip -oneline address show to {RESOLVER}")]
+    # After a move, the address lingers on the old holder's loopback interface.
+    return [node for node in cluster.nodes if cluster.sh(node, f"ip -oneline address show dev eth0 to {RESOLVER}")]
 
 
 def make_hypervisors(cluster):
