@@ -21,3 +21,4 @@
       vars:
         verdict_strict: true
         verdict_timeout: 0
+        verdict_fails: "{{ status_fails | default(true) }}"

@@ -24,6 +24,18 @@
   register: verdict_found
   run_once: true
 
+# The loop also reaches absent nodes, which are no longer in the play.
+- name: Store each cluster's status as a fact of its nodes
+  ansible.builtin.set_fact:
+    cloudvip_status: "{{ verdict_entry.0.fact }}"
+  delegate_to: "{{ verdict_entry.1 }}"
+  delegate_facts: true
+  loop: "{{ verdict_found.statuses | default([]) | subelements('nodes') }}"
+  loop_control:
+    loop_var: verdict_entry
+    label: "{{ verdict_entry.1 }}"
+  run_once: true
+
 - name: Show the status report
   ansible.builtin.debug:
     msg: "{{ verdict_found.report }}"
@@ -37,4 +49,4 @@
 - name: Fail for each unhealthy cluster
   ansible.builtin.fail:
     msg: "{{ verdict_found.failures[inventory_hostname] }}"
-  when: inventory_hostname in verdict_found.failures
+  when: inventory_hostname in verdict_found.failures and verdict_fails | default(true) | bool

@@ -12,7 +12,7 @@ CHOSEN = {"drill_prober", "tcp_host", "drill_end.host"}
 # The other delegates: nodes, and the host of the quorum device.
 NODES = {
     "__pacemaker_quorum_device", "absent_node", "cloud_node", "drill_planned.holder", "handover_node",
-    "lock_node", "move_node", "move_step.holder", "move_step.target",
+    "lock_node", "move_node", "move_step.holder", "move_step.target", "verdict_entry.1",
 }  # fmt: skip
 
 

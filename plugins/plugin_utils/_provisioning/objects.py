@@ -185,7 +185,7 @@ def _outcome(request: CloudRequest, result: Result, earlier: Data) -> Result:
         "completed_model": complete(*CLOUDS[request.cloud].of_vips(request.model, found)),
         "new": new,
         "brought": brought,
-        "examined": {"security": security},
+        "examined": {"security": security, "public": result["public"]},
         "messages": [
             *_public(request.model, result["public"], new),
             *_brought(brought),

@@ -34,6 +34,7 @@ class ClusterStatuses:
     :param cloud_problems: the problems that the controller has found in the cloud
     :param unexamined: why the controller could not examine the cloud
     :param security: the cloud's security rules for the nodes' interfaces
+    :param public: a VIP's address -> its public address in the cloud
     """
 
     name: str
@@ -45,6 +46,7 @@ class ClusterStatuses:
     cloud_problems: Sequence[str] = ()
     unexamined: str = ""
     security: SecurityView = field(default_factory=SecurityView)
+    public: Mapping[str, str | None] = field(default_factory=dict)
 
     @classmethod
     def of(
@@ -61,6 +63,7 @@ class ClusterStatuses:
         """Store what the controller has found in the cloud: the fact `NAME_examined` of the cloud's role."""
         self.cloud_problems, self.unexamined = examined.get("lacks", ()), examined.get("unexamined", "")
         self.security = SecurityView.of(examined.get("security", {}))
+        self.public = examined.get("public", {})
 
     def add_result(self, node: str, answer: Mapping[str, Any]) -> None:
         """Parse a node's task result of ``cloudvip status --json``, and store its status or why it has none."""

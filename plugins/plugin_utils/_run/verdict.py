@@ -11,6 +11,7 @@ from typing import Any
 from .._base.action import Action
 from .._base.rounds import pause, rounds
 from .._inventory.clusters import nodes_of
+from .._reports.fact import StatusFact, status_fact, unchecked_fact
 from .._reports.status import DOCTOR, STATUS, may_change
 from .._reports.statuses import ClusterStatuses
 from .._reports.takeover import Occasion, is_withdrawn, objections
@@ -89,6 +90,7 @@ def judge_clusters(
 ) -> dict[str, Any]:
     """Return the `report` for the user, the `failures` by node, and the nodes that `passed`. Call it once for the play.
 
+    `statuses` has the `fact` cloudvip_status of each cluster, and its `nodes`.
     While a problem may be transient, pause instead and return the polling `rounds` in which to read the statuses again.
     In check mode, all hosts pass unless `strict` is set.
 
@@ -103,8 +105,10 @@ def judge_clusters(
     reminders = [] if strict else left_out(clusters, expected)
     began = began or time.monotonic()
     undecided: dict[str, Any] = {"began": began, "rounds": [], "report": [], "passed": [], "failures": {}}
+    undecided["statuses"] = []
     if task.check_mode and not strict:
-        return {**undecided, "report": reminders, "passed": hosts}
+        statuses = [_status(cluster, unchecked_fact("Check mode has not asked the nodes.")) for cluster in clusters]
+        return {**undecided, "report": reminders, "passed": hosts, "statuses": statuses}
     waited = time.monotonic() - began
     verdicts = [judge(cluster) for cluster in clusters]
     if healing := [verdict for verdict in verdicts if verdict.should_poll_again(waited, timeout)]:
@@ -126,7 +130,12 @@ def judge_clusters(
         "report": [*reminders, *report(verdicts, strict, unfinished)],
         "passed": [host for host in hosts if host not in failures],
         "failures": failures,
+        "statuses": [_status(verdict.cluster, status_fact(verdict)) for verdict in verdicts],
     }
+
+
+def _status(cluster: ClusterStatuses, fact: StatusFact) -> dict[str, Any]:
+    return {"nodes": cluster.nodes, "fact": fact}
 
 
 def _clusters(task: Action, hosts: list[str], answers: str, cloud: str) -> list[ClusterStatuses]:
