@@ -49,7 +49,7 @@
 
     - name: Store the model, now with the cloud's IDs, as a fact of each node
       ansible.builtin.set_fact:
-        cloudvip_model: "{{ cloudvip_newest_model }}"
+        cloudvip_model: "{{ lookup('ansible.builtin.vars', __cloudvip_cloud.role ~ '_completed_model') }}"
       delegate_to: "{{ cloud_node }}"
       delegate_facts: true
       loop: "{{ cloudvip_present_nodes }}"
@@ -154,6 +154,11 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
+    - name: Store the status of clusters with a failed node
+      ansible.builtin.set_fact:
+        cloudvip_status: {well: false, problems: [The run has failed on another node of the cluster.], vips: {}}
+      when: not __cloudvip_all_nodes_in_play
+
     - name: Skip clusters with a failed node
       ansible.builtin.import_tasks: tasks/skip_failed_clusters.yml
 

@@ -5,6 +5,6 @@ ansible:
     args:
       ansible_playbook:
         - --inventory=${MOLECULE_PROJECT_DIRECTORY}/inventory/lab-pair
-        - '--extra-vars={"node_model": "{{ cloudvip_model | combine({''router'': true}) }}", "node_time_sync": true}'
+        - '--extra-vars={"node_model": "{{ lookup(''cloudvip.ha.cluster'', ''model'') | combine({''router'': true}) }}", "node_time_sync": true}'
   playbooks:
     cleanup: cleanup.yml

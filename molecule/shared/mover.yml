@@ -22,5 +22,5 @@
       when: lookup('ansible.builtin.env', 'CLOUDVIP_RELEASE') is match('el')
     - role: cloudvip.ha.vip_agent
       vars:
-        vip_agent_private_ips: "{{ hostvars[cloudvip_nodes | first].oci_private_ips }}"
+        vip_agent_private_ips: "{{ hostvars[lookup('cloudvip.ha.cluster', 'nodes') | first].oci_private_ips }}"
         vip_agent_metrics: true

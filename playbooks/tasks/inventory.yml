@@ -4,6 +4,9 @@
 - name: Refuse an inventory in which no cluster can be found
   cloudvip.ha.cluster_model:
     step: check_inventory
-  register: inventory_checked
   run_once: true
   become: false
+
+# Ansible evaluates the filter while it loads this playbook, and so before it looks for the roles of an importing playbook's later plays.
+- name: Find each node's cluster
+  ansible.builtin.import_tasks: "{{ 'cluster_facts.yml' | cloudvip.ha.restore_default_collection }}"

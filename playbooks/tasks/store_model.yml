@@ -1,5 +1,4 @@
 ---
-# Do not use `cloudvip_newest_model` here: it could be the model that the cloud's role completed in an earlier playbook of the same command.
 - name: Store the newly built model as a fact on each node
   ansible.builtin.set_fact:
     cloudvip_model: "{{ hostvars[cloudvip_present_nodes[0]].node_built_model }}"

@@ -8,6 +8,7 @@ DOCUMENTATION:
     - Returns the group of all clusters. If it is missing or empty, returns C(localhost), on which a task can fail and say why.
     - Ansible itself would skip a play without hosts and report success.
     - Fails if a file with variables of the inventory is no valid YAML, and names the file and the line.
+    - Fails for a C(--start-at-task) inside the collection's playbooks, and for C(--tags) that select no task of the run.
   positional: _input, root, sources
   options:
     _input:

@@ -24,8 +24,8 @@ options:
     type: str
     required: true
     choices:
-      check_inventory: Raise RefusalError if a list variable is too long, the inventory has
-        no cluster, or a host belongs to none.
+      check_inventory: Refuse an inventory without distinct clusters, a list that is too long,
+        and variables that Ansible would miss.
       check_input: Refuse unsuitable play settings, such as C(serial), and invalid variables,
         before connecting to any node.
       identify_node: Gather the fact C(cloudvip_vnic) (the node's identity and interfaces) with

@@ -7,7 +7,7 @@ from collections import defaultdict
 from tests.unit.interpreter import ROOT
 
 # Ansible looks for a class of this name in each plugin.
-INTERFACES = {"ActionModule", "FilterModule", "ModuleDocFragment"}
+INTERFACES = {"ActionModule", "FilterModule", "LookupModule", "ModuleDocFragment"}
 
 
 def test_no_two_classes_share_a_name():

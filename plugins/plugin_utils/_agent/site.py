@@ -114,6 +114,18 @@ def routing_summary(model: Model) -> dict[str, list[str]]:
     }
 
 
+def former_names(model: Model, nodes: Mapping[str, Mapping[str, Any]]) -> list[str]:
+    """Return the other names under which the nodes run as a cluster, unless one of them has the model's name.
+
+    A single machine that comes from another cluster does not count.
+    """
+    sites = [fact.get("site") or {} for fact in nodes.values()]
+    names = [
+        each["cluster"] for each in sites if "cluster" in each and len(nodes.keys() & each.get("addresses", {})) > 1
+    ]
+    return [] if model["cluster"] in names else list(dict.fromkeys(names))
+
+
 def site_changes(model: Model, nodes: Mapping[str, Mapping[str, Any]]) -> list[str]:
     """Describe each difference between the inventory and the nodes that only site.yml can apply."""
     changes = []

@@ -15,6 +15,7 @@ from pathlib import Path
 from types import UnionType
 from typing import Any, ClassVar, Literal, get_args, get_origin, is_typeddict
 
+from ansible import context
 from ansible.constants import LOCALHOST
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ansible.module_utils.parsing.convert_bool import boolean
@@ -182,6 +183,11 @@ class Action(ActionBase):
     def is_extra_variable(self, name: str) -> bool:
         """Return whether the command line has set a variable, with `-e`."""
         return name in self._task.get_variable_manager().extra_vars
+
+    @property
+    def playbooks(self) -> Sequence[str]:
+        """The playbooks on the command line, as they were given: by path or by name."""
+        return tuple(context.CLIARGS.get("args", ()))
 
     @property
     def strategy(self) -> str:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from ...module_utils._secrets import masked, masked_key
@@ -49,11 +49,9 @@ def cluster_of(
     problems = Problems()
     if candidates:
         name = min(candidates, key=lambda candidate: len(groups[candidate]))
-        # Variables in group_vars/all.yml have no effect, because the collection's own file of that name sets both.
         expected = (
             f"one group per cluster. If '{name}' is the cluster, write these two lines into group_vars/{name}.yml "
-            "beside the inventory (in group_vars/all.yml, and as the vars of a group in hosts.yml, they have no "
-            "effect):\n"
+            "beside the inventory:\n"
             f"cloudvip_cluster: {json.dumps(name)}\n"
             f'cloudvip_nodes: "{{{{ groups[{name!r}] }}}}"'
         )
@@ -94,13 +92,46 @@ def nodes_of(
     :raises ModelError: if the host has no cluster, or several
     """
     variables = hostvars[host]
+    name, nodes = _written(variables, "cloudvip_cluster", str), _written(variables, "cloudvip_nodes", list)
+    if name is not None and nodes is not None:
+        return name, nodes
+    group = cluster_of(variables["group_names"], groups, root, hostvars)
+    return group if name is None else name, list(groups[group]) if nodes is None else nodes
+
+
+def _written(variables: Mapping[str, Any], name: str, convert: Callable[[Any], Any]) -> Any:
+    """Return the converted value of a host's variable, or None if it is not set or cannot be evaluated."""
     try:
-        return str(variables["cloudvip_cluster"]), list(variables["cloudvip_nodes"])
-    # Fall back to the groups: a template in these variables may raise anything, and cannot use `hostvars` when Ansible
-    # evaluates it for another host.
+        return convert(variables[name]) if name in variables else None
+    # A template may raise anything, and cannot use `hostvars` when Ansible evaluates it for another host.
     except Exception:
-        name = cluster_of(variables["group_names"], groups, root, hostvars)
-        return name, list(groups[name])
+        return None
+
+
+def shared_names(
+    hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]], groups: Mapping[str, Sequence[str]]
+) -> list[str]:
+    """Return an error for each name that several clusters of these hosts have."""
+    first: dict[str, list[str]] = {}
+    problems = {}
+    for name, nodes in (nodes_of(host, hostvars, groups) for host in hosts):
+        if nodes and set(nodes).isdisjoint(first.setdefault(name, nodes)):
+            problems[name] = (
+                f"cloudvip_cluster = '{name}': expected a name of its own for each cluster; those of {first[name][0]} "
+                f"and {nodes[0]} both have this one. Set the variable in the group_vars of one cluster's group, or "
+                "remove it: a cluster then has the name of its group"
+            )
+    return list(problems.values())
+
+
+def renamed(wanted: str, name: str) -> str:
+    """Return the refusal of the name `wanted` for a cluster that was built as `name`."""
+    return (
+        f"cloudvip_cluster = '{wanted}': expected '{name}', the name under which these nodes' cluster was built, and "
+        f"which cannot change. To keep the cluster, write `cloudvip_cluster: {name}` into the group_vars of its "
+        "inventory group, and remove any value that outranks that one. For the new name, do the same, run "
+        "teardown.yml, which ends the service, and build the cluster again without that line"
+    )
 
 
 def differences(nodes: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]], variables: Iterable[str]) -> list[str]:

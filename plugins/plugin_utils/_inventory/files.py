@@ -49,16 +49,25 @@ def problems(sources: Iterable[str], groups: Mapping[str, Sequence[str]], root: 
 
 def unreadable_variables(sources: Iterable[str], groups: Mapping[str, Sequence[str]]) -> list[str]:
     """Return the errors in the ``group_vars`` and ``host_vars`` files that Ansible will read."""
-    folders = {path if os.path.isdir(path) else os.path.dirname(path) for path in sources if "," not in path}
+    return [problem for path in variable_paths(inventory_folders(sources), groups) for problem in _unreadable(path)]
+
+
+def inventory_folders(sources: Iterable[str]) -> set[str]:
+    """Return the directories in which Ansible looks for the inventories' ``group_vars`` and ``host_vars``."""
+    return {path if os.path.isdir(path) else os.path.dirname(path) for path in sources if "," not in path}
+
+
+def variable_paths(folders: Iterable[str], groups: Mapping[str, Sequence[str]]) -> list[str]:
+    """Return the files and directories below `folders` that have the variables of these groups and their hosts."""
     names = {"group_vars": groups, "host_vars": groups.get("all", ())}
     paths = [
         os.path.join(folder, kind, name + ending)
         for folder in sorted(folders)
         for kind in VARIABLE_DIRECTORIES
         for name in names[kind]
-        for ending in ("", ".yml", ".yaml", ".json")
+        for ending in ("", *EXTENSIONS)
     ]
-    return [problem for path in paths if os.path.exists(path) for problem in _unreadable(path)]
+    return [path for path in paths if os.path.exists(path)]
 
 
 def host_files(sources: Iterable[str]) -> Iterator[str]:

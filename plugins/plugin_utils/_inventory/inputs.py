@@ -16,7 +16,7 @@ HostVars = Mapping[str, Mapping[str, Any]]
 # Variables that are not scanned for placeholders: the model checks them separately, or the playbook derives them.
 _NO_PLACEHOLDERS = (
     *("vips", "pods", "generated_vips", "generated_pods", "checks", "notify", "services", "cluster"),
-    *("nodes", "present_nodes", "wanted_nodes", "model", "newest_model"),
+    *("nodes", "present_nodes", "model", "status"),
 )
 
 

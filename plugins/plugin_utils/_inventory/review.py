@@ -14,8 +14,8 @@ from .._model import absence, build, present_vips, vrrp_routers_of
 from .._model.vips import parse_vips
 from . import clusters, files
 
-# The settings that determine the cloud's security rules and permissions.
-_VISIBLE_IN_CLOUD = ("engine", "sync_connections", "fencing", "fencing_tag")
+# The settings that determine the cloud's tags, security rules and permissions.
+_VISIBLE_IN_CLOUD = ("cluster", "engine", "sync_connections", "fencing", "fencing_tag")
 
 
 def review(vips: object, settings: Settings) -> dict[str, Any]:

@@ -8,7 +8,7 @@ from collections.abc import Mapping, Sequence
 from functools import partial
 from typing import Any
 
-from .._agent.site import site_changes
+from .._agent.site import former_names, site_changes
 from .._base.action import Action
 from .._base.problems import RefusalError, length_problems
 from .._base.sealing import sealed_model
@@ -16,7 +16,8 @@ from .._base.settings import TABLE, Settings
 from .._base.types import Model
 from .._clouds import cloud_named, cloud_of
 from .._engines import ENGINES, engine_name, engine_named
-from .._inventory import clusters, conflicts, files, inputs, review
+from .._inventory import clusters, conflicts, files, inputs, review, unseen_variables
+from .._inventory.command_line import foreign_playbooks
 from .._inventory.repeated_keys import repeated_keys
 from .._inventory.role_inputs import declared_inputs, role_input_problems
 from .._model import absence
@@ -28,7 +29,7 @@ Result = dict[str, Any]
 
 
 def check_inventory(task: Action) -> Result:
-    """Raise RefusalError if a list variable is too long, the inventory has no cluster, or a host belongs to none."""
+    """Refuse an inventory without distinct clusters, a list that is too long, and variables that Ansible would miss."""
     # Check the lists' lengths before anything templates them, which takes minutes for a huge list.
     lists = {
         name: value
@@ -36,8 +37,11 @@ def check_inventory(task: Action) -> Result:
         if name.startswith("cloudvip_") and isinstance(value, list)
     }
     inputs.refuse(problem for name, value in lists.items() for problem in length_problems(name, len(value)))
-    sources = task.variables["ansible_inventory_sources"]
-    inputs.refuse(review.inventory_problems(sources, task.variables["groups"], task.hostvars))
+    sources, groups = task.variables["ansible_inventory_sources"], task.variables["groups"]
+    inputs.refuse(review.inventory_problems(sources, groups, task.hostvars))
+    unseen = unseen_variables.files(foreign_playbooks(task.playbooks), sources, groups)
+    inputs.refuse(unseen_variables.problems({path: task.file_text(path) for path in unseen}))
+    inputs.refuse(clusters.shared_names(task.variables["ansible_play_hosts_all"], task.hostvars, groups))
     return {}
 
 
@@ -108,6 +112,8 @@ class ClusterInputs:
         if reviewed["problems"]:
             return {}, reviewed["problems"]
         model = reviewed["model"]
+        if names := former_names(model, facts):
+            return {}, [clusters.renamed(model["cluster"], name) for name in names]
         omitted = omissions(model, self._task.variable("node_vips"), settings, partial(self._is_written, settings))
         omitted += unnamed_forwarding(model, settings)
         omitted += cloud_of(model).excess_fencing(settings, self._task.variable)

@@ -1,2 +1,2 @@
 ---
-existing_pacemaker_model: "{{ cloudvip_model }}"
+existing_pacemaker_model: "{{ cloudvip_model if cloudvip_model is defined else lookup('cloudvip.ha.cluster', 'model') }}"

@@ -1,2 +1,2 @@
 ---
-external_model: "{{ cloudvip_model }}"
+external_model: "{{ cloudvip_model if cloudvip_model is defined else lookup('cloudvip.ha.cluster', 'model') }}"

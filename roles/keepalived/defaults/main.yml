@@ -1,6 +1,6 @@
 ---
-keepalived_model: "{{ cloudvip_model }}"
-keepalived_nodes: "{{ cloudvip_nodes }}"
+keepalived_model: "{{ cloudvip_model if cloudvip_model is defined else lookup('cloudvip.ha.cluster', 'model') }}"
+keepalived_nodes: "{{ cloudvip_nodes if cloudvip_nodes is defined else lookup('cloudvip.ha.cluster', 'nodes') }}"
 keepalived_absent_nodes: "{{ cloudvip_absent_nodes | default('', true) | regex_findall('[A-Za-z0-9_.-]+') }}"
 keepalived_profile: "{{ keepalived_model.profile | default('balanced') }}"
 

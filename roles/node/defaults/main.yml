@@ -1,6 +1,6 @@
 ---
-node_cluster: "{{ cloudvip_cluster }}"
-node_nodes: "{{ cloudvip_nodes }}"
+node_cluster: "{{ cloudvip_cluster if cloudvip_cluster is defined else lookup('cloudvip.ha.cluster', 'name') }}"
+node_nodes: "{{ cloudvip_nodes if cloudvip_nodes is defined else lookup('cloudvip.ha.cluster', 'nodes') }}"
 # Cluster members that are down. The run skips them.
 node_absent_nodes: "{{ cloudvip_absent_nodes | default('', true) | regex_findall('[A-Za-z0-9_.-]+') }}"
 # The node that this run removes from the cluster, if any.
@@ -42,7 +42,7 @@ node_virtual_router_ids: "{{ cloudvip_virtual_router_ids | default({}) }}"
 # end of what `make reference` writes
 
 # The validated model of the cluster, which the entry point `model` builds.
-node_model: "{{ cloudvip_model }}"
+node_model: "{{ cloudvip_model if cloudvip_model is defined else lookup('cloudvip.ha.cluster', 'model') }}"
 
 node_metadata_url: "{{ cloudvip_oci_metadata_url | default('http://169.254.169.254/opc/v2') }}"
 node_openstack_metadata_url: "{{ cloudvip_openstack_metadata_url | default('http://169.254.169.254/openstack/latest') }}"

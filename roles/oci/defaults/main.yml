@@ -1,13 +1,13 @@
 ---
-oci_model: "{{ cloudvip_model }}"
-oci_nodes: "{{ cloudvip_nodes }}"
+oci_model: "{{ cloudvip_model if cloudvip_model is defined else lookup('cloudvip.ha.cluster', 'model') }}"
+oci_nodes: "{{ cloudvip_nodes if cloudvip_nodes is defined else lookup('cloudvip.ha.cluster', 'nodes') }}"
 oci_absent_nodes: "{{ cloudvip_absent_nodes | default('', true) | regex_findall('[A-Za-z0-9_.-]+') }}"
 oci_former_nodes: "{{ [cloudvip_former_nodes | default('', true), cloudvip_removed_node | default('', true)] | string | regex_findall('[A-Za-z0-9_.-]+') }}"
 
 # Inputs of `tasks_from: pods`, which attaches the PODs' VNICs before the model can be built.
 oci_pods: "{{ cloudvip_pods | default([]) }}"
 oci_generated_pods: "{{ cloudvip_generated_pods | default([]) }}"
-oci_cluster: "{{ cloudvip_cluster }}"
+oci_cluster: "{{ cloudvip_cluster if cloudvip_cluster is defined else lookup('cloudvip.ha.cluster', 'name') }}"
 oci_metadata_url: "{{ cloudvip_oci_metadata_url | default('http://169.254.169.254/opc/v2') }}"
 
 # API credentials and endpoints of the controller. A null value comes from the environment or the SDK's configuration file.

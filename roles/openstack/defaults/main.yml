@@ -1,10 +1,10 @@
 ---
-openstack_model: "{{ cloudvip_model }}"
-openstack_nodes: "{{ cloudvip_nodes }}"
+openstack_model: "{{ cloudvip_model if cloudvip_model is defined else lookup('cloudvip.ha.cluster', 'model') }}"
+openstack_nodes: "{{ cloudvip_nodes if cloudvip_nodes is defined else lookup('cloudvip.ha.cluster', 'nodes') }}"
 openstack_absent_nodes: "{{ cloudvip_absent_nodes | default('', true) | regex_findall('[A-Za-z0-9_.-]+') }}"
 openstack_former_nodes: >-
   {{ [cloudvip_former_nodes | default('', true), cloudvip_removed_node | default('', true)] | string | regex_findall('[A-Za-z0-9_.-]+') }}
-openstack_cluster: "{{ cloudvip_cluster }}"
+openstack_cluster: "{{ cloudvip_cluster if cloudvip_cluster is defined else lookup('cloudvip.ha.cluster', 'name') }}"
 
 # Inputs of `tasks_from: permissions`, which runs without the model.
 openstack_vips: "{{ cloudvip_vips | default([]) }}"

@@ -1,6 +1,6 @@
 ---
-pacemaker_model: "{{ cloudvip_model }}"
-pacemaker_nodes: "{{ cloudvip_nodes }}"
+pacemaker_model: "{{ cloudvip_model if cloudvip_model is defined else lookup('cloudvip.ha.cluster', 'model') }}"
+pacemaker_nodes: "{{ cloudvip_nodes if cloudvip_nodes is defined else lookup('cloudvip.ha.cluster', 'nodes') }}"
 pacemaker_absent_nodes: "{{ cloudvip_absent_nodes | default('', true) | regex_findall('[A-Za-z0-9_.-]+') }}"
 # The node that this run removes from the cluster, if any.
 pacemaker_leaving_node: ""

@@ -1,2 +1,2 @@
 ---
-router_model: "{{ cloudvip_model }}"
+router_model: "{{ cloudvip_model if cloudvip_model is defined else lookup('cloudvip.ha.cluster', 'model') }}"

@@ -1,6 +1,6 @@
 ---
 # The model of the cluster, and this node's name in the model.
-vip_agent_model: "{{ cloudvip_model }}"
+vip_agent_model: "{{ cloudvip_model if cloudvip_model is defined else lookup('cloudvip.ha.cluster', 'model') }}"
 vip_agent_node: "{{ inventory_hostname }}"
 
 # Cluster members that are down. The run skips them.

@@ -22,6 +22,7 @@ LINEAR = "ansible.builtin.linear"
 INVENTORY = {"cloudvip": {"children": {name: {"hosts": dict.fromkeys(nodes)} for name, nodes in CLUSTERS.items()}}}
 VARIABLES = {
     "cloudvip_absent_nodes": ABSENT,
+    "aws_completed_model": {},
     "cloudvip_model": {"engine": "keepalived", "has_routes": True},
     "__cloudvip_cloud": {"role": "aws", "routes_addresses": True, "switches": []},
     "run_plan": {"roles": {node: ["firewall"] for node in "abd"}, "short_path": [], "losing_zones": []},
@@ -66,8 +67,11 @@ def steps_by_node(folder: Path, plays: list[dict[str, Any]], broken: str, breaks
     for file in (ROOT / "playbooks/tasks").iterdir():
         (folder / "tasks" / file.name).write_text(json.dumps(list(map(stubbed, yaml.safe_load(file.read_text())))))
     own = {"hosts": "all", "gather_facts": False, "tasks": [stub("the user's play")]}
+    facts = {"hosts": "all", "gather_facts": False, "tasks": [{"import_tasks": "tasks/cluster_facts.yml"}]}
 
-    played = play(folder, [*map(stubbed, plays), own], INVENTORY, broken=broken, breaks_in=breaks_in, **VARIABLES)
+    played = play(
+        folder, [facts, *map(stubbed, plays), own], INVENTORY, broken=broken, breaks_in=breaks_in, **VARIABLES
+    )
 
     assert played.returncode == 2, played.output
     tasks = re.findall(r"^TASK \[(.*)\] \*+\n((?:.+\n)+)", played.output, re.MULTILINE)
@@ -102,6 +106,18 @@ def test_after_a_refusal_on_one_node_its_peer_runs_no_further_check_and_creates_
 
     assert {"entry points", "aws main"} & set(steps["a"]) == set()
     assert {"entry points", "aws main"} <= set(steps["d"])
+
+
+def test_the_peer_of_a_failed_node_has_a_status_that_is_not_well(tmp_path: Path) -> None:
+    (report,) = (
+        each for each in yaml.safe_load((ROOT / "playbooks/site.yml").read_text()) if "holders" in each["name"]
+    )
+    breaking = {"hosts": "all", "gather_facts": False, "tasks": [stub("a task")]}
+    reading = {**breaking, "tasks": [{**stub("not well"), "when": "not cloudvip_status.well | default(true)"}]}
+
+    steps = steps_by_node(tmp_path, [breaking, {**report, "tasks": report["tasks"][:-1]}, reading], "b", "a task")
+
+    assert ("not well" in steps["a"], "not well" in steps["d"]) == (True, False)
 
 
 def test_every_play_sets_the_linear_strategy() -> None:

@@ -158,6 +158,8 @@ def lock_states(tasks, folder):
         for key in ("tasks", "block", "always"):
             yield from lock_states(task.get(key, []), folder)
         name = next((task[key] for key in task if key.endswith(("import_tasks", "import_playbook"))), "")
+        # A templated name is a quoted file name with a filter.
+        name = name.split("'")[1] if "{{" in name else name
         if name.endswith("lock.yml"):
             yield task["vars"]["lock_state"]
         elif name:

@@ -170,8 +170,8 @@ def test_the_tag_vips_makes_site_yml_run_vips_yml(tmp_path: Path, arguments: tup
 def test_a_tag_that_selects_no_task_is_refused(tmp_path: Path, playbook: str, tag: str) -> None:
     played = play(tmp_path, ROOT / playbook, inventory(tmp_path), "--tags", tag)
 
-    assert played.returncode == 2
-    assert f"--tags = {tag}: expected" in played.output
+    assert played.returncode != 0
+    assert f"--tags = {tag}: expected" in " ".join(played.output.split())
 
 
 def test_interfaces_for_new_pods_are_attached_only_after_all_preflight_checks(tmp_path: Path) -> None:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The commands of the manual work as written: the tutorial, Terraform, nginx, Patroni and the file shares."""
+"""The commands of the manual work as written: the tutorial, an import, Terraform, nginx, Patroni and file shares."""
 
 import re
 import textwrap

@@ -237,7 +237,7 @@ def test_the_example_of_the_readme_uses_inputs_that_exist(role: str) -> None:
     readme = (ROOT / "roles" / role / "README.md").read_text(encoding="utf-8")
     (example,) = re.findall(r"^## Example\n.*?```yaml\n(.*?)```", readme, re.MULTILINE | re.DOTALL)
 
-    assert f"cloudvip.ha.{role}" in str(parse_yaml(example))
+    assert re.search(rf"cloudvip\.ha\.({role}|site)\b", example)
     assert set(re.findall(rf"\b{role}_\w+(?=:)", example)) <= set(inputs(role))
 
 

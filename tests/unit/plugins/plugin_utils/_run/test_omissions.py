@@ -147,3 +147,13 @@ def test_the_vips_of_the_first_release_are_guarded_although_it_stored_no_setting
 
     nodes.plan(inventory(SHOP, MAIL))
     assert "lacks 10.0.0.51:" in refusal(nodes, inventory(SHOP))
+
+
+@pytest.mark.parametrize("engine", ["keepalived", "pacemaker", "external"])
+def test_a_cluster_keeps_the_name_under_which_it_was_built(nodes, engine):
+    nodes.apply(inventory(engine=engine))
+    for fact in nodes.facts.values():
+        fact["site"]["cluster"] = "edge"
+
+    with pytest.raises(RefusalError, match="cloudvip_cluster = 'web': expected 'edge'"):
+        nodes.plan(inventory(engine=engine))
