@@ -10,6 +10,8 @@ PLAYBOOK = "run the playbook again"
 MISSING = "missing"
 # Finding.kind of a warning that a takeover would work now, but with some loss, or would fail after the next boot.
 DEFECT = "defect"
+# Finding.kind of a warning about a firewall rule of the user's, which is no problem if all nodes have it.
+OWN_RULE = "own rule"
 # Finding.kind of a defect that casts doubt on a takeover without forbidding one: the last real attempt has failed.
 FAILED_BEFORE = "failed before"
 # Finding.kind of something that a takeover needs, and that has neither passed nor failed. It changes no exit status.

@@ -5,7 +5,7 @@ from typing import Any, Dict, Optional, Set, Tuple
 
 from cloudvip import VERSION
 from cloudvip.base.config import Config
-from cloudvip.base.findings import Level
+from cloudvip.base.findings import OWN_RULE, Level
 from cloudvip.base.generation import generation_of
 from cloudvip.base.model import Cause, Claim, Observation, Pending, Presence
 from cloudvip.base.netdev import NetdevError, observations
@@ -35,6 +35,7 @@ def status_and_verdict(mover: Mover) -> Tuple[Dict[str, Any], NodeVerdict]:
     warnings = [
         f for f in verdict.findings if f.level is Level.WARNING and not f.subject.startswith(_REPORTED_ELSEWHERE)
     ]
+    own_rules = [f"{finding.subject}: {finding.text}" for finding in warnings if finding.kind == OWN_RULE]
     sync, period = connections(mover, config), mover.maintenance.read()
     generation = generation_of(config)
     data = {
@@ -50,6 +51,7 @@ def status_and_verdict(mover: Mover) -> Tuple[Dict[str, Any], NodeVerdict]:
         "obstacles": [reason["text"] for reason in verdict.reasons() if reason["kind"] not in (CHECK, UNKNOWN)],
         "reasons": verdict.reasons(),
         "warnings": [f"{finding.subject}: {finding.text}" for finding in warnings if finding not in verdict.defects],
+        **({"own_rules": own_rules} if own_rules else {}),
         "defects": [{"text": f"{f.subject}: {f.text}", "remedy": f.remedy} for f in verdict.defects],
         "has_failed_before": verdict.has_failed_before,
         "failed_services": [name for group in config.groups for name in failed_services(mover, config, group)],

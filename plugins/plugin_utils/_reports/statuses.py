@@ -59,6 +59,12 @@ class ClusterStatuses:
             cluster.add_result(node, answer)
         return cluster
 
+    def warnings(self, node: str) -> list[str]:
+        """Return a node's warnings, except those about a firewall rule of the user's that all nodes have."""
+        own_rules = [set(status.get("own_rules", ())) for status in self.statuses.values()]
+        warnings = self.statuses[node].get("warnings", ())
+        return [text for text in warnings if not all(text in each for each in own_rules)]
+
     def add_examined(self, examined: Mapping[str, Any]) -> None:
         """Store what the controller has found in the cloud: the fact `NAME_examined` of the cloud's role."""
         self.cloud_problems, self.unexamined = examined.get("lacks", ()), examined.get("unexamined", "")

@@ -396,7 +396,7 @@ def report(verdicts: Sequence[ClusterVerdict], strict: bool, unfinished: Sequenc
         f"{node}: warning: {text}"
         for cluster in clusters
         for node, status in cluster.statuses.items()
-        for text in (*status.get("warnings", ()), *standbys.socket_warnings(status))
+        for text in (*cluster.warnings(node), *standbys.socket_warnings(status))
     ]
     lines += [
         f"{node}: {name} was last tested by its start on {date}"

@@ -83,7 +83,7 @@ def _is_healthy(model: Model, surveys: Mapping[str, Survey]) -> bool:
     cluster = ClusterStatuses(model["cluster"], list(model["nodes"]))
     for node, survey in surveys.items():
         cluster.add_result(node, survey["answer"])
-    has_warnings = any(status.get("warnings") for status in cluster.statuses.values())
+    has_warnings = any(map(cluster.warnings, cluster.statuses))
     differences = (vip_unsettled(status, model, node) for node, status in cluster.statuses.items())
     return not (judge(cluster, with_clients=False).fails(strict=True) or has_warnings or any(differences))
 

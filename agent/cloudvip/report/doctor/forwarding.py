@@ -5,7 +5,7 @@ import os
 from typing import Dict, Iterator, List, Sequence
 
 from cloudvip.base import process
-from cloudvip.base.findings import PLAYBOOK, Finding, Level, failure, ok, untested, warning
+from cloudvip.base.findings import OWN_RULE, PLAYBOOK, Finding, Level, failure, ok, untested, warning
 from cloudvip.base.netdev import LOOPBACK, NetdevError, name_of, swap_dots_and_slashes, sysctl
 from cloudvip.base.packet_filter import DOCKER_USER, BaseChain, NotUnderstoodError, Packet, Ruleset
 from cloudvip.core.router.settings import Routing, routing_of
@@ -125,7 +125,7 @@ def _quarantines(ruleset: Ruleset, places: Sequence[paths.ServedNetwork], partne
         tests += [(Packet(other, name), "destination") for other in others]
         here = {place.network: place for place in places if place.interface == name}
         for served, (network, chain) in ruleset.blocks(tests, list(here)).items():
-            yield paths.override_warning(here[served], f"a rule for {network} in {chain},")
+            yield paths.override_warning(here[served], f"a rule for {network} in {chain},")._replace(kind=OWN_RULE)
     for name in ruleset.unread_sets:
         text = f"the blocklist {name}, which nft did not list in time, was not searched for routed addresses"
         yield untested(_SUBJECT, text, f"nft list set {name}")

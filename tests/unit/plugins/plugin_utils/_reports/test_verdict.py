@@ -354,3 +354,11 @@ def test_a_services_systemd_socket_listening_on_a_standby_gives_only_a_warning(
     assert [line.partition(",")[0] for line in warnings] == [
         "n2: warning: a socket unit of dns listens at port 53"
     ] * is_warned
+
+
+@pytest.mark.parametrize(("is_on_standby", "expected"), [(True, []), (False, ["n1: warning: a rule"])])
+def test_a_firewall_rule_for_a_routed_network_gives_a_warning_only_if_a_node_lacks_it(is_on_standby, expected):
+    rule = {"warnings": ["a rule"], "own_rules": ["a rule"]}
+    verdict = judge(cluster(HOLDER | rule, node() | (rule if is_on_standby else {})))
+
+    assert [line for line in report([verdict], strict=True) if "warning" in line] == expected
