@@ -3,14 +3,17 @@
 
 import ctypes
 import socket
+import struct
 from typing import Optional
 
 from cloudvip.base import process
-from cloudvip.base.netlink import NETLINK_NETFILTER
+from cloudvip.base.netlink import NETLINK_NETFILTER, attributes
 from cloudvip.base.process import ProcessError
 
 # Output flags. TERSE omits the elements of named sets.
 JSON, TERSE = 1 << 4, 1 << 11
+# From the kernel's nf_tables.h: the request for the ruleset's generation, its answer, and the attribute of the number.
+_GET_GENERATION, _NEW_GENERATION, _GENERATION_ID = 0xA10, 0xA0F, 1
 
 
 class Nftables:
@@ -50,6 +53,20 @@ class Nftables:
         """Close the connection. The kernel then deletes the tables that this connection owns."""
         if self._context:
             self._library.nft_ctx_free(self._context)
+
+
+def generation() -> Optional[int]:
+    """Return the number that the kernel raises with every change of any table; None if it does not tell."""
+    try:
+        with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, NETLINK_NETFILTER) as channel:
+            channel.settimeout(10)
+            channel.send(struct.pack("=IHHII4x", 20, _GET_GENERATION, 1, 0, 0))
+            answer = channel.recv(4096)
+    except OSError:
+        return None
+    if struct.unpack_from("=IH", answer)[1] != _NEW_GENERATION:
+        return None
+    return int.from_bytes(attributes(answer[20:])[_GENERATION_ID][4:], "big")
 
 
 def _run_command(commands: str, flags: int) -> str:

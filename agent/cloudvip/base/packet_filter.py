@@ -43,6 +43,8 @@ _ADDRESSES = {"-s": "source", "-d": "destination", "ip saddr": "source", "ip dad
 OWN_TABLE = "inet cloudvip"
 # Seconds for listing a named set. The kernel's effort grows with the square of the size: 500,000 addresses take 10 s.
 _SET_TIMEOUT = 2.0
+# With more chains than this in our own table, the other tables are listed one by one.
+_MANY_CHAINS = 1000
 # The first and the last address of a network, as numbers.
 _Span = Tuple[int, int]
 # The source of a packet that may come from any address, or its outgoing interface if that may be any.
@@ -353,15 +355,22 @@ def _ruleset() -> List[Any]:
     def listed(what: str) -> Any:
         return json.loads(nftables.run("list " + what, JSON | TERSE))["nftables"]
 
+    def evaluated(entries: Sequence[Any]) -> List[str]:
+        hooked = {_table_of(entry) for entry in entries if _is_evaluated(entry.get("chain", {}))}
+        return sorted(table for table in hooked if not table.startswith(OWN_TABLE))
+
     with contextlib.closing(nftables):
-        text = nftables.run("list ruleset", TERSE)
+        chains = listed("chains")
+        # The whole ruleset would have the rules of a router's thousands of networks too.
+        is_large = sum(_table_of(entry) == OWN_TABLE for entry in chains) > _MANY_CHAINS
+        scopes = ["table " + table for table in evaluated(chains)] if is_large else ["ruleset"]
+        text = "".join(nftables.run("list " + scope, TERSE) for scope in scopes)
         # Before 1.1, nftables garbles the JSON of a table with exactly one flag, such as `dormant` or `owner`.
         would_garble = re.search(r"^\tflags \w+$", text, re.MULTILINE)
-        entries = listed("chains" if would_garble else "ruleset")
-        hooked = {_table_of(entry) for entry in entries if _is_evaluated(entry.get("chain", {}))}
+        entries = chains if would_garble or is_large else listed("ruleset")
         dormant = re.findall(r"(?m)^table (\S+ \S+) \{.*\n\tflags .*dormant", text)
-        tables = sorted(table for table in hooked.difference(dormant) if not table.startswith(OWN_TABLE))
-        if would_garble:
+        tables = [table for table in evaluated(entries) if table not in dormant]
+        if entries is chains:
             return [entry for table in tables for entry in listed("table " + table)]
     return [entry for entry in entries if _table_of(entry) in tables]
 

@@ -53,7 +53,7 @@ def revision_of(config: Config) -> str:
     work = [
         sorted((name, group.revision) for name, group in config.groups.items()),
         sorted(config.routed),
-        [(s.vip.address, s.snat, s.isolated, [n.destination for n in s.networks]) for s in routing.subnets],
+        [(s.vip.address, s.snat, s.isolated, [n._replace(via="") for n in s.networks]) for s in routing.subnets],
         [(alias.vip.address, alias.inside) for alias in routing.aliases],
         routing.sync and routing.sync.group,
         sorted(config.preferred_nodes.items()),

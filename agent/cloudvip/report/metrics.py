@@ -21,10 +21,11 @@ from cloudvip.engines.registry import ENGINES, quorum
 from cloudvip.report.connections import connections, table_usage
 from cloudvip.report.doctor import cached_node, examine, staying
 from cloudvip.report.doctor.generation import missed_change
+from cloudvip.report.traffic import networks
 from cloudvip.report.verdict import BROKEN, NOT_FORWARDING, UNSERVED
 
 FILE = "cloudvip.prom"
-# The help of each metric, in the order of the output. All are gauges, except for _SUMMARY.
+# The help of each metric, in the order of the output. All are gauges, except for _SUMMARY and the counters `*_total`.
 _SUMMARY = "cloudvip_claim_duration_seconds"
 _HELP = {
     "cloudvip_build_info": "The version, the cloud and the engine.",
@@ -60,6 +61,10 @@ _HELP = {
     "cloudvip_connection_table_usage_ratio": "How full the kernel's conntrack table is, from 0 to 1.",
     "cloudvip_connections_synchronized": "Whether this node has the same connections as the holder.",
     "cloudvip_connections_known": "How many of the connections through the holder this node knows.",
+    "cloudvip_network_bytes_total": "The bytes that this node has forwarded to (inbound) or from a routed network.",
+    "cloudvip_network_packets_total": "The packets that this node has forwarded to (inbound) or from a routed network.",
+    "cloudvip_network_dropped_bytes_total": "The bytes that a network's `inbound` or `outbound` has stopped.",
+    "cloudvip_network_dropped_packets_total": "The packets that a network's `inbound` or `outbound` has stopped.",
     "cloudvip_token_issued_timestamp_seconds": "When this node got the token with which it moves VIPs; 0 without one.",
     "cloudvip_token_expiry_timestamp_seconds": "When this node's cloud token expires; 0 without one.",
 }
@@ -78,7 +83,7 @@ def metrics(mover: Mover) -> str:
     """Return all metrics of this node in the Prometheus text format. Raises ConfigError."""
     config = mover.config()
     samples = [*_node(mover, config), *_groups(mover, config), *_connections(mover, config), *_token(mover, config)]
-    return render(samples, {"vip_cluster": config.cluster})
+    return render([*samples, *_networks(config)], {"vip_cluster": config.cluster})
 
 
 def render(samples: Iterable[Sample], labels: Mapping[str, str]) -> str:
@@ -90,7 +95,7 @@ def render(samples: Iterable[Sample], labels: Mapping[str, str]) -> str:
             series[name].append(f"{name}{suffix}{{{pairs}}} {int(value) if isinstance(value, bool) else value}")
     lines = []
     for name in filter(series.get, series):
-        kind = "summary" if name == _SUMMARY else "gauge"
+        kind = "summary" if name == _SUMMARY else "counter" if name.endswith("_total") else "gauge"
         lines += [f"# HELP {name} {_HELP[name]}", f"# TYPE {name} {kind}", *series[name]]
     return "\n".join(lines) + "\n"
 
@@ -180,6 +185,15 @@ def _connections(mover: Mover, config: Config) -> Iterator[Sample]:
     if found:
         yield Sample("cloudvip_connections_synchronized", not found["problem"])
         yield Sample("cloudvip_connections_known", found["known"])
+
+
+def _networks(config: Config) -> Iterator[Sample]:
+    for network in networks(config):
+        # Only the addresses are unique: a customer may have several networks of one name.
+        labels = {"network": network["name"], "addresses": network.get("mapped_to", network["destination"])}
+        for direction in ("inbound", "outbound"):
+            for unit, value in network[direction].items():
+                yield Sample(f"cloudvip_network_{unit}_total", value, dict(labels, direction=direction))
 
 
 def _token(mover: Mover, config: Config) -> Iterator[Sample]:

@@ -17,6 +17,7 @@ from cloudvip.report.connections import connections, describe_counts
 from cloudvip.report.doctor import cached_node, examine, staying
 from cloudvip.report.doctor.services import failed_services
 from cloudvip.report.sockets import sockets
+from cloudvip.report.traffic import networks
 from cloudvip.report.verdict import CHECK, ENGINE, UNKNOWN, NodeVerdict
 
 # Timeout, in seconds, for asking the cloud who has the VIPs. After it, their location is reported as "unknown".
@@ -37,7 +38,7 @@ def status_and_verdict(mover: Mover) -> Tuple[Dict[str, Any], NodeVerdict]:
     ]
     own_rules = [f"{finding.subject}: {finding.text}" for finding in warnings if finding.kind == OWN_RULE]
     sync, period = connections(mover, config), mover.maintenance.read()
-    generation = generation_of(config)
+    generation, routed = generation_of(config), networks(config)
     data = {
         "program_version": VERSION,
         "generation": {"number": generation.number, "digest": generation.digest},
@@ -66,6 +67,7 @@ def status_and_verdict(mover: Mover) -> Tuple[Dict[str, Any], NodeVerdict]:
         "quorum_survives_loss": votes.survives_loss,
         "agents": {a.name: {"agent": a.agent, "node": a.node or None, "state": a.state} for a in engine.agents},
         **({"connections": dict(sync, text=describe_counts(sync, config.node))} if sync else {}),
+        **({"networks": routed} if routed else {}),
         **({"units": node.units, **sockets(node)} if node.units or config.elector is not None else {}),
         **({"elector_unit": node.elector_unit} if node.elector_unit else {}),
         **({"tested_by_start": node.starts} if node.starts else {}),

@@ -146,7 +146,8 @@ def _nftables(node: ExaminedNode) -> Iterator[Finding]:
             gate.listing(node.mover.netdev)
         # The playbooks install nft before the trial, but it may be missing if the role vip_agent is used alone.
         if chains and shutil.which("nft"):
-            process.run(["nft", "--check", "--file", "-"], (rules.DELETE + rules.table(chains)).encode("utf-8"))
+            script = rules.DELETE + rules.table(chains)
+            process.run(["nft", "--check", "--file", "-"], script.encode("utf-8"), rules.SECONDS)
     except (NetdevError, process.ProcessError) as error:
         if isinstance(error.__cause__ or error, process.TimedOutError):
             yield probe_failure(subject, error)

@@ -4,17 +4,18 @@
 import contextlib
 import os
 import re
-from typing import Iterable, List, Optional, Sequence, Set
+from typing import Any, Iterable, List, Mapping, Optional, Sequence, Set
 
-from cloudvip.base import process
+from cloudvip.base import nftables, process
 from cloudvip.base.model import Vip
 from cloudvip.base.netdev import Interface, NetdevError, places, swap_dots_and_slashes, sysctl
 from cloudvip.core.mover import Mover
 from cloudvip.core.router import gate, migrations, routes, rules
 from cloudvip.core.router.settings import Routing, routing_of
+from cloudvip.core.router.syntax import Chains
 
 # State file of the loaded nftables table: the text given to nft, nft's listing afterwards (None if that failed), the
-# isolated VIPs, and the rules that are the same on the holder and the standbys.
+# ruleset's generation at that listing, the isolated VIPs, and the rules that the holder and the standbys share.
 _LOADED = "router-table"
 # State file that identifies the claim for which the previous holder's connections are all committed to the kernel.
 SETTLED = "router-settled"
@@ -58,7 +59,7 @@ def has_table(mover: Mover, routing: Routing, interfaces: Sequence[Interface]) -
     common = rules.chains_of(routing, interfaces, _isolated(mover, routing, interfaces), False)
     if not common:
         return True
-    listed = _listed()
+    listed = _listed(loaded)
     return bool(listed) and common == loaded.get("lasting") and loaded.get("listed") in (listed, None)
 
 
@@ -74,10 +75,16 @@ def _isolated(mover: Mover, routing: Routing, interfaces: Sequence[Interface]) -
     return routing.isolated + [vip for vip in before if vip.address not in configured and places(interfaces, vip)]
 
 
-def _listed() -> str:
-    """Return nft's listing of our table; empty if the table does not exist. Raises ProcessError if nft fails."""
+def _listed(loaded: Mapping[str, Any]) -> str:
+    """Return nft's listing of our table; empty if the table does not exist. Raises ProcessError if nft fails.
+
+    With thousands of networks that takes a second, so the stored listing serves until any table changes.
+    """
+    if loaded.get("listed") and loaded.get("generation") and loaded["generation"] == nftables.generation():
+        return str(loaded["listed"])
     try:
-        return process.run(["nft", "--stateless", "list", "table", *rules.TABLE.split()]).decode("utf-8", "replace")
+        argv = ["nft", "--stateless", "list", "table", *rules.TABLE.split()]
+        return process.run(argv, timeout=rules.SECONDS).decode("utf-8", "replace")
     except process.ProcessError as error:
         # A node that needs no table may not have nft.
         if isinstance(error.__cause__, FileNotFoundError) or _NO_TABLE.search(str(error)):
@@ -132,13 +139,14 @@ def _put_table(mover: Mover, routing: Routing, interfaces: Sequence[Interface]) 
     # has_table() does not require the exemption, so that a table without it moves no group.
     chains = rules.exempt_ipsec(rules.chains_of(routing, interfaces, isolated, is_waiting))
     wanted: Set[gate.XfrmPolicy] = set()
-    if (isolated or routing.translated) and not migrations.is_service_running(mover.state):
+    if (isolated or routing.is_gated) and not migrations.is_service_running(mover.state):
         chains.update(rules.gate_chains(routing.snat_addresses))
         wanted = gate.policies(routing.snat_addresses)
     table, loaded = rules.table(chains), mover.state.read(_LOADED) or {}
     common, listed = rules.chains_of(routing, interfaces, isolated, False), ""
+    generation = nftables.generation()
     try:
-        listed = _listed()
+        listed = _listed(loaded)
     except process.ProcessError:
         # If nft cannot list the table, assume that a table loaded earlier is intact. Otherwise load it or fail closed.
         if loaded:
@@ -148,33 +156,62 @@ def _put_table(mover: Mover, routing: Routing, interfaces: Sequence[Interface]) 
     if (table or listed) and not (is_in_force and table == loaded.get("table")):
         if loaded and table != loaded.get("table"):
             done += gate.put(ip, wanted & gate.read(ip))
+        if loaded and common != loaded.get("lasting"):
+            done += _withdraw_routes(mover, routing)
         try:
-            _load(table)
+            _change(chains, table, listed if listed == loaded.get("listed") else "")
         except process.ProcessError:
             if not is_in_force:
                 gate.put(ip, wanted)
             raise
         done.append(f"nft {'replace' if table else 'delete'} table {rules.TABLE}")
         loaded = {"table": table, "listed": None, "isolated": [vip.to_json() for vip in isolated], "lasting": common}
+        loaded["generation"] = nftables.generation()
         with contextlib.suppress(process.ProcessError):
-            listed = _listed()
+            listed = _listed(loaded)
             # A firewall that is being restarted may already have replaced the table with a saved one.
             loaded["listed"] = listed if rules.signature(chains) in listed else ""
         mover.state.write(_LOADED, loaded)
+    elif is_in_force and generation != loaded.get("generation"):
+        # A full /run costs only the shortcut.
+        with contextlib.suppress(OSError):
+            mover.state.write(_LOADED, {**loaded, "generation": generation})
     return done + gate.put(ip, wanted) + migrations.remove_rules(ip)
 
 
-def _load(table: str) -> None:
-    """Replace our table, without the exemption for IPsec if that rule is refused. Raises ProcessError."""
-    script = rules.DELETE + table
+def _change(chains: Chains, table: str, intact: str) -> None:
+    """Update our table in place if there is an `intact` listing of it, or else replace it. Raises ProcessError."""
+    if table and intact:
+        # This fails if somebody has changed the table since it was listed.
+        with contextlib.suppress(process.ProcessError):
+            _load(rules.update(chains, intact))
+            return
+    _load(rules.DELETE + table)
+
+
+def _load(script: str) -> None:
+    """Run nft's commands, without the exemption for IPsec if that rule is refused. Raises ProcessError."""
     try:
-        process.run(["nft", "--file", "-"], script.encode("utf-8"))
+        process.run(["nft", "--file", "-"], script.encode("utf-8"), rules.SECONDS)
     except process.ProcessError as error:
         # The rule needs Linux 4.20 and nft 0.9.1. Only some versions of nft quote the rule, but all name its line.
         lines = {str(n) for n, line in enumerate(script.splitlines(), 1) if rules.IPSEC_EXEMPTION in line}
         if rules.IPSEC_EXEMPTION not in str(error) and lines.isdisjoint(re.findall(r"stdin:(\d+):", str(error))):
             raise
-        _load(table.replace(rules.IPSEC_EXEMPTION, ""))
+        _load(script.replace(rules.IPSEC_EXEMPTION, ""))
+
+
+def _withdraw_routes(mover: Mover, routing: Routing) -> List[str]:
+    """Delete the routes to removed networks, which would be open once their filter has gone, and return the changes."""
+    known = {network.known_as for network in routing.networks}
+    # A failure must not keep the table from being loaded. _put_routes() tries again, and reports it.
+    with contextlib.suppress(NetdevError):
+        stale = {route for route in routes.read(mover.netdev) if route.destination not in known}
+        if stale:
+            lines = (routes.commands("delete", stale, kind) for kind in (routes.ANNOUNCED, routes.FORWARDING))
+            mover.netdev.batch([line for each in lines for line in each])
+            return [f"ip route delete {route}" for route in sorted(stale)]
+    return []
 
 
 def _put_routes(mover: Mover, routing: Routing, interfaces: Sequence[Interface]) -> List[str]:

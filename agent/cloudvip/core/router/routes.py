@@ -35,7 +35,7 @@ class StaticRoute(NamedTuple):
 def wanted(routing: Routing, interfaces: Sequence[Interface]) -> Set[StaticRoute]:
     """Return the configured routes, except those whose interface does not exist."""
     return {
-        StaticRoute(network.destination, network.via, interface.name)
+        StaticRoute(network.known_as, network.via, interface.name)
         for subnet in routing.subnets
         for interface in filter(None, [find(interfaces, subnet.vip)])
         for network in subnet.networks
@@ -44,7 +44,7 @@ def wanted(routing: Routing, interfaces: Sequence[Interface]) -> Set[StaticRoute
 
 def unreachable(routing: Routing) -> Set[StaticRoute]:
     """Return the routes of the kind LAST_RESORT."""
-    networks = (network.destination for subnet in routing.subnets for network in subnet.networks)
+    networks = (network.known_as for network in routing.networks)
     return {StaticRoute(destination, "", "") for destination in (*routing.attached, *networks)}
 
 

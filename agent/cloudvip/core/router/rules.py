@@ -1,17 +1,30 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Generate the router's nftables table. It only drops and translates; the node's firewall filters all other packets."""
 
-import hashlib
+import re
 from ipaddress import IPv4Address
-from typing import Dict, Iterable, List, Sequence
+from typing import Container, Sequence
 
 from cloudvip.base.model import Vip
-from cloudvip.base.netdev import Interface, name_of
+from cloudvip.base.netdev import Interface
 from cloudvip.base.packet_filter import OWN_TABLE
+from cloudvip.core.router import customers
 from cloudvip.core.router.gate import MARK
 from cloudvip.core.router.settings import Alias, ClusterTraffic, Routing, SyncSettings
+from cloudvip.core.router.syntax import (
+    ICMP_ERROR,
+    QUOTED_DESTINATION,
+    QUOTED_SOURCE,
+    Chains,
+    digest,
+    interface_of,
+    requote,
+    set_of,
+)
 
 TABLE = OWN_TABLE
+# Timeout of nft for the whole table. Thousands of networks take seconds, and many more on a fraction of a core.
+SECONDS = 60.0
 # Declaring the table first lets the deletion succeed if it does not exist. nft applies one input atomically.
 DELETE = f"table {TABLE}\ndelete table {TABLE}\n"
 # Each chain's hook and priority. Filtering and SNAT run before the standard priorities, or firewalld would reject
@@ -25,14 +38,14 @@ _HOOKS = {
     "marking_input": ("filter hook input", 1000),
     "input": ("filter hook input", -10),
     "forward": ("filter hook forward", -10),
+    "outbound": ("filter hook forward", -9),
+    "inbound": ("filter hook forward", -8),
+    "counting": ("filter hook forward", 1000),
     "postrouting": ("nat hook postrouting", 90),
     "untranslated": ("filter hook postrouting", 200),
     "leaving": ("filter hook postrouting", 300),
 }
-Chains = Dict[str, List[str]]
-# Bit offset, within an ICMP error, of the source address of the quoted packet.
-_QUOTED_SOURCE = 160
-_ERROR = "icmp type { destination-unreachable, time-exceeded }"
+_LISTED_PART = re.compile(r"^\t((?:chain|counter) \S+) \{", re.MULTILINE)
 # Matches for a mid-stream TCP packet whose connection the kernel does not track.
 _UNKNOWN = ("ct state new tcp flags & (syn | ack) != syn", "meta l4proto tcp ct state invalid")
 
@@ -41,23 +54,24 @@ IPSEC_EXEMPTION = "rt ipsec exists return"
 
 
 def chains_of(routing: Routing, interfaces: Sequence[Interface], isolated: Sequence[Vip], is_waiting: bool) -> Chains:
-    """Return the nftables rules by chain, without empty chains.
+    """Return the parts of the nftables table, without empty base chains.
 
     isolated: the VIPs whose interfaces must not forward to each other.
     is_waiting: the previous holder's tracked connections may not all be committed yet.
     """
     chains: Chains = {name: [] for name in _HOOKS}
     if isolated:
-        _isolate(chains, _set(_name(interfaces, vip) for vip in isolated))
+        _isolate(chains, set_of(interface_of(interfaces, vip) for vip in isolated))
     if routing.translated:
         _translate(chains, routing, interfaces, is_waiting)
     for alias in routing.aliases:
-        _translate_alias(chains, alias, _name(interfaces, alias.vip))
+        _translate_alias(chains, alias, interface_of(interfaces, alias.vip))
+    customers.add_rules(chains, routing, interfaces)
     if routing.sync:
         _protect_conntrackd(chains, routing.sync, interfaces)
     if routing.cluster:
         _protect_cluster(chains, routing, routing.cluster, interfaces)
-    return {name: rules for name, rules in chains.items() if rules}
+    return {name: rules for name, rules in chains.items() if rules or name not in _HOOKS}
 
 
 def exempt_ipsec(chains: Chains) -> Chains:
@@ -74,25 +88,40 @@ def gate_chains(snat_addresses: Sequence[str]) -> Chains:
     chains = {"marking": [f"meta nfproto ipv4 {mark}"], "unmarking": [unmark], "unmarking_input": [unmark]}
     if snat_addresses:
         # The kernel matches the gate's policies against the destination that a packet had before NAT.
-        chains["marking_input"] = [f"ip daddr {_set(snat_addresses)} {mark}", f"ct status snat,dnat {mark}"]
+        chains["marking_input"] = [f"ip daddr {set_of(snat_addresses)} {mark}", f"ct status snat,dnat {mark}"]
     return chains
 
 
 def signature(chains: Chains) -> str:
     """Return a chain name with a hash of the rules. This empty chain distinguishes our table from a stale copy."""
-    return "rules_" + hashlib.sha256(repr(sorted(chains.items())).encode("utf-8")).hexdigest()[:12]
+    return "rules_" + digest(sorted(chains.items()))
 
 
-def table(chains: Chains) -> str:
-    """Return the table in nft's syntax; empty if there are no rules."""
+def table(chains: Chains, kept: Container[str] = ()) -> str:
+    """Return the table in nft's syntax, without the parts that are `kept`; empty if there are no rules."""
     lines = []
     # A flush disables the chains one by one in this order. `marking` goes first, so that the router fails closed.
     for name, rules in sorted(chains.items(), key=lambda chain: chain[0] != "marking"):
-        hook, priority = _HOOKS[name]
-        lines += [f"chain {name} {{", f"type {hook} priority {priority};", *rules, "}"]
+        if name in _HOOKS:
+            hook, priority = _HOOKS[name]
+            lines += [f"chain {name} {{", f"type {hook} priority {priority};", *rules, "}"]
+        elif name not in kept:
+            lines += [f"{name} {{", *rules, "}"]
     lines += [f"chain {signature(chains)} {{", "}"]
     body = "".join(f"  {line}\n" for line in lines)
     return f"table {TABLE} {{\n{body}}}\n" if chains else ""
+
+
+def update(chains: Chains, listed: str) -> str:
+    """Return the commands that turn an intact table of ours, as nft has listed it, into one with these chains.
+
+    Counters keep counting, and the chains of unchanged networks, whose names follow from their rules, stay.
+    """
+    present = _LISTED_PART.findall(listed)
+    # What refers to a chain or a counter has to go first.
+    gone = sorted((part for part in present if part not in chains), key=lambda part: part.split()[1] not in _HOOKS)
+    lines = [f"delete {kind} {TABLE} {name}\n" for kind, name in map(str.split, gone)]
+    return "".join(lines) + table(chains, set(present))
 
 
 def _isolate(chains: Chains, names: str) -> None:
@@ -101,17 +130,17 @@ def _isolate(chains: Chains, names: str) -> None:
     # Forward only from where a route leads back, be it ours or the user's. Before Linux 5.18, only prerouting can ask
     # that. ICMP errors come from any router on the way, and IPsec has checked the source of what it has decrypted.
     chains["reverse_path"] += [
-        *("meta nfproto ipv6 return", f"iifname != {names} return", f"{_ERROR} return", "meta ipsec exists return"),
+        *("meta nfproto ipv6 return", f"iifname != {names} return", f"{ICMP_ERROR} return", "meta ipsec exists return"),
         "fib saddr . iif oif missing fib daddr type unicast counter drop",
     ]
 
 
 def _translate(chains: Chains, routing: Routing, interfaces: Sequence[Interface], is_waiting: bool) -> None:
-    names = _set(_name(interfaces, vip) for vip in routing.translated)
+    names = set_of(interface_of(interfaces, vip) for vip in routing.translated)
     exemptions = ["fib saddr type local return"]
     others = routing.other_networks(interfaces)
     if others:
-        exemptions.append(f"ip saddr {_set(map(str, others))} return")
+        exemptions.append(f"ip saddr {set_of(map(str, others))} return")
     if routing.own_address:
         # Never translate the node's own address. It is briefly not local while NetworkManager activates its interface;
         # one VRRP advert translated then would make conntrack translate all later ones, and leave two masters.
@@ -120,7 +149,7 @@ def _translate(chains: Chains, routing: Routing, interfaces: Sequence[Interface]
     ports = " fully-random" if routing.sync else ""
     chains["postrouting"] += exemptions
     chains["postrouting"] += [
-        f"oifname {_name(interfaces, vip)} counter snat ip to {vip.address}{ports}" for vip in routing.translated
+        f"oifname {interface_of(interfaces, vip)} counter snat ip to {vip.address}{ports}" for vip in routing.translated
     ]
     # Drop packets that would leave without SNAT: invalid ones, and flows that began before their route or this table.
     chains["untranslated"] += [
@@ -132,29 +161,26 @@ def _translate(chains: Chains, routing: Routing, interfaces: Sequence[Interface]
     if routing.sync and is_waiting:
         # Drop packets of connections that are not committed yet. The sender then retransmits instead of getting a
         # reset.
-        addresses = _set(vip.address for vip in routing.translated)
+        addresses = set_of(vip.address for vip in routing.translated)
         chains["forward"] += [f"meta nfproto ipv4 oifname {names} {match} counter drop" for match in _UNKNOWN]
         chains["input"] += [f"ip daddr {addresses} {match} counter drop" for match in _UNKNOWN]
 
 
 def _translate_alias(chains: Chains, alias: Alias, interface: str) -> None:
     """Add stateless NAT between a VIP and its alias, so that the conntrack entries are the same on all nodes."""
-    vip, leaving = alias.vip.address, f"oifname {interface} ip daddr != {_set(alias.inside)}"
-    for chain, match, field, bit, old, new in (
-        ("arriving", f"iifname {interface}", "daddr", _QUOTED_SOURCE, alias.address, vip),
-        ("leaving", leaving, "saddr", _QUOTED_SOURCE + 32, vip, alias.address),
+    vip, leaving = alias.vip.address, f"oifname {interface} ip daddr != {set_of(alias.inside)}"
+    for chain, match, field, quoted, old, new in (
+        ("arriving", f"iifname {interface}", "daddr", QUOTED_SOURCE, alias.address, vip),
+        ("leaving", leaving, "saddr", QUOTED_DESTINATION, vip, alias.address),
     ):
-        # Also rewrite the address in the packet that an ICMP error, such as "fragmentation needed", quotes. nft does
-        # not update the ICMP checksum, so an unused field compensates for the difference.
-        before, after = int(IPv4Address(old)), int(IPv4Address(new))
-        error = f"{_ERROR} @th,32,16 0 @th,{bit},32 {before}"
-        quote = f"@th,{bit},32 set {after} @th,32,16 set {(before - after) % 0xFFFF}"
-        chains[chain] += [f"{match} ip {field} {old} {error} {quote}", f"{match} ip {field} {old} ip {field} set {new}"]
+        # Also rewrite the address in the packet that an ICMP error, such as "fragmentation needed", quotes.
+        error = f"{ICMP_ERROR} {quoted} {int(IPv4Address(old))} {requote(quoted, old, new)}"
+        chains[chain] += [f"{match} ip {field} {old} {error}", f"{match} ip {field} {old} ip {field} set {new}"]
 
 
 def _protect_conntrackd(chains: Chains, sync: SyncSettings, interfaces: Sequence[Interface]) -> None:
     """Let only the peers reach conntrackd, which has no authentication. A customer could spoof a node's address."""
-    ports, peers = f"udp dport {sync.port}-{sync.last_port}", _set(address for _peer, address in sync.peers)
+    ports, peers = f"udp dport {sync.port}-{sync.last_port}", set_of(address for _peer, address in sync.peers)
     # The `ct state` match also enables connection tracking, which is off until some rule needs it.
     chains["input"] += [
         f'iifname "{interface.name}" ip saddr {peers} {ports} ct state != invalid accept'
@@ -169,23 +195,15 @@ def _protect_cluster(
     chains: Chains, routing: Routing, cluster: ClusterTraffic, interfaces: Sequence[Interface]
 ) -> None:
     """Block the engine's ports for customers and the internet. Firewalls trust a node's address on any interface."""
-    nodes = _set(cluster.addresses)
-    customers = [_name(interfaces, each.vip) for each in routing.subnets if each.vip.interface != cluster.interface]
+    nodes = set_of(cluster.addresses)
+    pods = [interface_of(interfaces, each.vip) for each in routing.subnets if each.vip.interface != cluster.interface]
     for protocol, ports in cluster.traffic:
         match = f"{protocol} dport {ports}" if ports else f"meta l4proto {protocol}"
         chains["forward"].append(f"ip saddr {nodes} ip daddr {nodes} {match} counter drop")
-        if customers:
-            chains["input"].append(f"iifname {_set(customers)} ip saddr {nodes} {match} counter drop")
+        if pods:
+            chains["input"].append(f"iifname {set_of(pods)} ip saddr {nodes} {match} counter drop")
             # Drop any source address: a masquerading firewall would forward the packet with this node's address.
-            chains["forward"].append(f"iifname {_set(customers)} ip daddr {nodes} {match} counter drop")
+            chains["forward"].append(f"iifname {set_of(pods)} ip daddr {nodes} {match} counter drop")
         for alias in routing.aliases:
-            internet = f"iifname {_name(interfaces, alias.vip)} ip saddr != {_set(alias.inside)}"
+            internet = f"iifname {interface_of(interfaces, alias.vip)} ip saddr != {set_of(alias.inside)}"
             chains["input"].append(f"{internet} {match} ct direction original counter drop")
-
-
-def _name(interfaces: Sequence[Interface], vip: Vip) -> str:
-    return f'"{name_of(interfaces, vip)}"'
-
-
-def _set(elements: Iterable[str]) -> str:
-    return "{ " + ", ".join(sorted(set(elements))) + " }"

@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Parse the `routing` section of the node's configuration."""
 
+import functools
 import ipaddress
+import re
 from typing import Callable, List, NamedTuple, Optional, Sequence, Tuple
 
 from cloudvip.base.config import Config, Reader, is_group_name
@@ -9,13 +11,39 @@ from cloudvip.base.interfaces import vip_interfaces
 from cloudvip.base.model import Vip
 from cloudvip.base.netdev import LOOPBACK, Interface, find, name_of
 
+ANYWHERE = "0.0.0.0/0"
+_PORTS = re.compile(r"([0-9]{1,5}(-[0-9]{1,5})?)?")
+
+
+class Permit(NamedTuple):
+    """Connections that may be opened. ports: one, a range, or empty for all. peer: the network at their other end."""
+
+    protocol: str
+    ports: str
+    peer: str
+
 
 class RoutedNetwork(NamedTuple):
-    """A network that is reached through a VIP's subnet. via: the next hop in that subnet."""
+    """A network that is reached through a VIP's subnet.
+
+    destination: its own addresses. known_as: those by which the router and everybody else knows it; no other network
+    has them. via: the next hop in that subnet. inbound, outbound: what may be opened to and by it; None if all may.
+    """
 
     name: str
     destination: str
+    known_as: str
     via: str
+    inbound: Optional[Tuple[Permit, ...]]
+    outbound: Optional[Tuple[Permit, ...]]
+
+    @property
+    def is_mapped(self) -> bool:
+        return self.known_as != self.destination
+
+    @property
+    def is_filtered(self) -> bool:
+        return self.inbound is not None or self.outbound is not None
 
 
 class RoutedSubnet(NamedTuple):
@@ -82,9 +110,13 @@ class Routing(NamedTuple):
         return [subnet.vip for subnet in self.subnets if subnet.isolated]
 
     @property
+    def networks(self) -> List[RoutedNetwork]:
+        return [network for subnet in self.subnets for network in subnet.networks]
+
+    @property
     def is_gated(self) -> bool:
-        """True if the router uses SNAT or isolation, and so must not forward while its nftables table is missing."""
-        return bool(self.translated or self.isolated)
+        """True if the router translates, isolates or filters, and so must not forward without its nftables table."""
+        return bool(self.translated or self.isolated) or any(n.is_mapped or n.is_filtered for n in self.networks)
 
     @property
     def snat_addresses(self) -> List[str]:
@@ -116,7 +148,10 @@ class Routing(NamedTuple):
         return list(ipaddress.collapse_addresses(networks))
 
 
+@functools.lru_cache(maxsize=None)
 def _is(kind: Callable[[str], object]) -> Callable[[str], bool]:
+    # Thousands of networks have the same next hop and the same peers.
+    @functools.lru_cache(maxsize=64)
     def check(text: str) -> bool:
         try:
             return str(kind(text)) == text
@@ -130,9 +165,28 @@ def _address(reader: Reader, key: str) -> str:
     return reader.text(key, _is(ipaddress.IPv4Address), "an IPv4 address")
 
 
+def _prefix(reader: Reader, key: str) -> str:
+    return reader.text(key, _is(ipaddress.IPv4Network), "an IPv4 network")
+
+
 def _network(reader: Reader) -> RoutedNetwork:
-    destination = reader.text("destination", _is(ipaddress.IPv4Network), "an IPv4 network")
-    return RoutedNetwork(reader.text("name", bool, "a name"), destination, _address(reader, "via"))
+    destination = _prefix(reader, "destination")
+    known_as = _prefix(reader, "mapped_to") if "mapped_to" in reader.names() else destination
+    if known_as.partition("/")[2] != destination.partition("/")[2]:
+        raise reader.error("mapped_to", f"a network of the size of {destination}")
+    inbound, outbound = (
+        tuple(map(_permit, reader.objects(key))) if key in reader.names() else None for key in ("inbound", "outbound")
+    )
+    name = reader.text("name", bool, "a name")
+    return RoutedNetwork(name, destination, known_as, _address(reader, "via"), inbound, outbound)
+
+
+def _permit(reader: Reader) -> Permit:
+    return Permit(
+        reader.text("protocol", ("tcp", "udp", "icmp").__contains__, "tcp, udp or icmp"),
+        reader.text("ports", lambda text: bool(_PORTS.fullmatch(text)), "a port, a range of ports, or an empty text"),
+        _prefix(reader, "peer"),
+    )
 
 
 def _sync(reader: Reader) -> SyncSettings:

@@ -71,7 +71,7 @@ def served_networks(node: ExaminedNode, routing: Routing) -> List[ServedNetwork]
         if _attached(node, subnet) == [name_of(node.interfaces, vip)]
     ]
     found += [
-        (network.name, IPv4Network(network.destination), subnet.vip, network.via)
+        (network.name, IPv4Network(network.known_as), subnet.vip, network.via)
         for subnet in routing.subnets
         for network in subnet.networks
     ]

@@ -87,6 +87,9 @@ def _table(node: ExaminedNode, routing: Routing) -> Iterator[Finding]:
     if routing.isolated:
         names = ", ".join(sorted({vip.interface for vip in routing.isolated}))
         yield ok("isolation", f"nothing is routed from one of {names} to another")
+    mapped, filtered = (sum(getattr(each, key) for each in routing.networks) for key in ("is_mapped", "is_filtered"))
+    if mapped or filtered:
+        yield ok("networks", f"{mapped} of {len(routing.networks)} mapped to other addresses, and {filtered} filtered")
     if routing.is_gated:
         yield from _gate(node, routing)
 
@@ -103,7 +106,7 @@ def _gate(node: ExaminedNode, routing: Routing) -> Iterator[Finding]:
 
 
 def _routes(node: ExaminedNode, routing: Routing) -> Iterator[Finding]:
-    names = {network.destination: network.name for subnet in routing.subnets for network in subnet.networks}
+    names = {network.known_as: network.name for network in routing.networks}
     wanted, present = routes.wanted(routing, node.interfaces), routes.read(node.mover.netdev)
     # Each read walks all routes of the kernel, so read again only if a change may be in progress.
     if _persists(node, lambda: wanted - present):

@@ -11,6 +11,7 @@ from tests.unit.agent.fakes import until
 from tests.unit.agent.fresh_process import PACKAGE
 
 POD_VIP, VIA = "10.1.0.4", " via 10.1.0.9 dev pod"
+REPLACED = "nft replace table inet cloudvip"
 CUSTOMERS = [{"name": f"c{n}", "destination": f"172.16.{n}.0/24", "via": "10.1.0.9"} for n in (1, 2)]
 SETUP = {
     "n1": """
@@ -87,11 +88,11 @@ def test_the_route_of_a_routed_network_is_added_and_removed_without_touching_for
     router.configure()
 
     routes = [f"{kind}172.16.{n}.0/24{way}" for n in (1, 2) for kind, way in (("unreachable ", ""), ("", VIA))]
-    assert router.run() == [f"ip route add {route}" for route in routes]
+    assert router.run() == [REPLACED, *(f"ip route add {route}" for route in routes)]
     assert router.source_seen("n3", "172.16.1.1") == "10.0.0.3"
     assert router.run() == []
     router.configure(networks=CUSTOMERS[1:])
-    assert router.run() == [f"ip route delete {route}" for route in routes[:2]]
+    assert router.run() == [f"ip route delete {routes[1]}", REPLACED, f"ip route delete {routes[0]}"]
     assert router.source_seen("n3", "172.16.1.1") == ""
     router.run("remove")
     assert router.sh("ip route; nft list ruleset") == before
@@ -196,7 +197,7 @@ def test_a_flushed_nftables_table_or_chain_is_replaced(router, sabotage):
     loaded = router.sh("nft --stateless list ruleset")
     router.sh(sabotage)
 
-    assert router.run() == ["nft replace table inet cloudvip"]
+    assert router.run() == [REPLACED]
     assert router.sh("nft --stateless list ruleset") == loaded
 
 

@@ -181,6 +181,8 @@ def test_a_strict_reverse_path_check_that_drops_no_routed_network_is_a_warning(r
     ],
 )
 def test_a_forwarding_check_that_times_out_leaves_the_routers_health_unknown_and_traffic_flowing(router, slow):
+    # The router's table is listed again only after some change.
+    router.sh("nft add table ip other")
     for action in ("look", "repair"):
         assert examined(router, action, slow) == {"fit": None, "unserved": [], "warnings": []}
     assert router.source_seen("n3", "172.16.1.1") == POD_VIP
@@ -195,6 +197,7 @@ def test_an_nftables_blocklist_causes_a_warning_and_a_timeout_in_listing_it_is_i
 
     ((text, _remedy),) = examined(router)["warnings"]
     assert "172.16.1.7/32" in text
+    assert json.loads(router.machines.cloudvip("n1", "status", "--json").stdout)["own_rules"] == [f"forwarding: {text}"]
     assert examined(router, slow="list set") == {"fit": True, "unserved": [], "warnings": []}
     # The health service reads the ruleset often, so its listing must omit the elements of sets.
     rules = "from cloudvip.base.packet_filter import _ruleset; print(_ruleset())"

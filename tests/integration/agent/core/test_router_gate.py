@@ -3,6 +3,7 @@
 
 import contextlib
 import json
+import re
 import shutil
 import subprocess
 import sys
@@ -98,9 +99,12 @@ def test_a_snat_connection_survives_an_nftables_flush_during_which_the_client_se
 
 
 def test_the_nftables_chain_that_marks_packets_is_first_in_its_table_so_that_a_flush_removes_it_first(router):
+    router.configure()
+    router.run()
+    router.configure(snat=True, isolated=True)
     router.run()
 
-    assert router.sh("nft list table inet cloudvip").splitlines()[1].split()[:2] == ["chain", "marking"]
+    assert re.findall(r"chain (\S+) \{\s+type ", router.sh("nft list table inet cloudvip"))[0] == "marking"
 
 
 def test_ssh_and_heartbeats_arrive_although_the_ip_rule_for_the_local_routing_table_is_not_the_first(router):
