@@ -49,12 +49,19 @@ def _judge(test: ServiceTest, seconds: float) -> str:
     argv = argv_of(test.command)
     error = _run(argv, seconds)
     vips = [each for each in test.addresses if re.search(rf"(?<![\w.]){re.escape(each)}\b", error)]
+
+    def isolated(*addresses: str) -> str:
+        return _run(["sh", "-c", _WITH_VIPS, " ".join(addresses), *argv], seconds)
+
     if vips:
         # `nginx -t`, for one, binds the addresses on which it is to listen.
-        error = _run(["sh", "-c", _WITH_VIPS, " ".join(test.addresses), *argv], seconds)
+        error = isolated(*test.addresses)
         # Any other error may come from the lack of a network.
         if os.strerror(errno.EADDRNOTAVAIL) in error:
             return arguments.masked(error, argv)[:_MAX_OUTPUT]
+    # `postfix check` prints its errors only to a terminal. The last run shows that the VIPs make the difference.
+    elif error and test.addresses and not error.startswith(TIMED_OUT) and not isolated(*test.addresses) and isolated():
+        return ""
     paths = re.findall(r"(?<![\w./])/[^\s\"'`:;,()]+", f"{error} {test.command}")
     lacking = [disk.directory for disk in test.disks if any(map(disk.contains, paths))] or vips
     return f"{INCONCLUSIVE} {lacking[0]}" if error and lacking else arguments.masked(error, argv)[:_MAX_OUTPUT]
