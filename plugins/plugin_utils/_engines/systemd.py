@@ -13,13 +13,15 @@ MAX_TIMEOUT = 3600
 _SECONDS = {"us": 1e-6, "ms": 1e-3, "s": 1, "min": 60, "h": 3600, "d": 86400, "w": 604800}
 # Matches the ExecStart of a wrapper unit, which runs no program and only starts and stops other units.
 _NO_PROGRAM = re.compile(r"(/usr)?/bin/true|true")
+# The units behind Debian's wrappers, for a node on which systemd has loaded none of them.
+_WRAPPED = {"postgresql": "postgresql@VERSION-main", "postfix": "postfix@-", "openvpn": "openvpn@NAME"}
 
 Units = dict[str, dict[str, str]]
 
 
 def command(units: Iterable[str]) -> list[str]:
     """Return the ``systemctl show`` command whose output `parse` reads."""
-    properties = "Names,Id,LoadState,Type,RemainAfterExit,ExecStart,TimeoutStartUSec,TimeoutStopUSec"
+    properties = "Names,Id,LoadState,Type,RemainAfterExit,ExecStart,ConsistsOf,TimeoutStartUSec,TimeoutStopUSec"
     return ["systemctl", "show", f"--property={properties}", *(f"{unit}.service" for unit in units)]
 
 
@@ -64,12 +66,21 @@ def problems(node: str, wanted: Iterable[str], units: Units) -> list[str]:
                 "cloudvip_notify"
             )
         elif unit.get("Type") == "oneshot" and all(map(_NO_PROGRAM.fullmatch, unit.get("ExecStart", "").splitlines())):
-            example = "; on Debian, write unit: postgresql@VERSION-main" if name == "postgresql" else ""
             found.append(
                 f"cloudvip_services: on {node}, the unit {name} runs no program, and only stands for other units: "
-                f"expected the one that does the work{example}"
+                f"expected the one that does the work{_wrapped(name, unit)}"
             )
     return found
+
+
+def _wrapped(name: str, unit: Mapping[str, str]) -> str:
+    """Return the advice that names the services behind a wrapper unit, which are `PartOf` it."""
+    parts = re.findall(r"([^\s\"]+)\.service\b", unit.get("ConsistsOf", ""))
+    if parts:
+        return "; write " + " or ".join(f"unit: {part}" for part in sorted(parts))
+    if name in _WRAPPED:
+        return f"; on Debian, write unit: {_WRAPPED[name]}"
+    return f"; systemctl list-dependencies {name} shows them"
 
 
 def unmonitored_warnings(services: Iterable[Mapping[str, object]], units: Units) -> list[str]:

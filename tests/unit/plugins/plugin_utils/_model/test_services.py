@@ -126,6 +126,24 @@ def test_a_unit_that_a_node_lacks_or_that_runs_nothing_is_refused() -> None:
     assert "write unit: mariadb" in found[2]
 
 
+@pytest.mark.parametrize(
+    ("name", "parts", "remedy"),
+    [
+        ("postfix", "postfix@-.service", "write unit: postfix@-"),
+        ("postfix", "", "write unit: postfix@-"),
+        ("shop", "shop@b.service shop.timer shop@a.service", "write unit: shop@a or unit: shop@b"),
+        ("shop", "", "systemctl list-dependencies shop shows them"),
+    ],
+)
+def test_the_refusal_of_a_wrapper_unit_names_the_units_behind_it(name: str, parts: str, remedy: str) -> None:
+    unit = {**oneshot("/bin/true")["vpn"], "Id": f"{name}.service", "ConsistsOf": parts}
+
+    (problem,) = systemd.problems("vr1", [name], {name: unit})
+
+    assert problem.endswith(remedy)
+    assert parsed([{"name": "mail", "unit": "postfix@-"}])[1] == []
+
+
 def oneshot(*programs: str, remains: str = "yes") -> systemd.Units:
     starts = "".join(
         f"ExecStart={{ path={path} ; argv[]={path} up ; ignore_errors=no ; pid=0 }}\n" for path in programs
