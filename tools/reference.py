@@ -116,7 +116,7 @@ SERVICE = {
     "group": "str | `main` | The VIP group that it follows.",
     "state": "str | `present` | `absent` [removes the service](services.md#remove-a-service).",
     "essential": "bool | `true` | With `false`, the VIPs stay where they are when the service fails.",
-    "check": "mapping | | A health check of the unit, without `name`, `interval` and `rise`.",
+    "check": "mapping | | A health check of the unit, without `name`, `group`, `interval` and `rise`.",
     "test": "str | | A command that shows whether the service could start on a standby, such as `nginx -t`.",
     "files": "list | `[]` | Files, directories and patterns that must be [equal on all nodes](services.md#files).",
     "timeouts": "mapping | `{start: 120, stop: 120, monitor: 60}` | The agent's timeouts, 10 to 3600 seconds.",
@@ -131,6 +131,7 @@ HOOK = {
 CHECK = {
     "name": ("str", "A unique name."),
     "type": ("str", "`tcp`, `http`, `process` or `script`."),
+    "group": ("str", "The only VIP group that the check concerns."),
     "port": ("int", "`tcp`: the port that has to accept a connection."),
     "host": ("str", "`tcp`: its host."),
     "url": ("str", "`http`: a URL with `http://`. The check uses no proxy and follows no redirect."),
@@ -283,7 +284,7 @@ def keys(rows: Mapping[str, str], known: Iterable[str]) -> list[str]:
 
 def check_keys() -> list[str]:
     """Return the table of a health check's keys, with the model's defaults."""
-    defaults = dict.fromkeys(model("checks", "KEYS"), "*required*")
+    defaults = dict.fromkeys(model("checks", "KEYS"), "*required*") | {"group": "all groups"}
     for known in (model("checks", "COMMON_OPTIONS"), *model("checks", "TYPE_OPTIONS").values()):
         defaults |= {key: "*required*" if row.default is None else f"`{row.default}`" for key, row in known.items()}
     for key, row in model("checks", "SERVICE_OPTIONS").items():

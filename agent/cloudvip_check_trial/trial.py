@@ -68,6 +68,7 @@ class CheckTrial:
         new = [service for service in self._checked if _active_check(service) != service["check"]]
         return {
             "serves": self._serves,
+            "claims": {c.group: [vip.address for vip in c.vips] for c in map(self._state.claim, self._serves) if c},
             "installed": os.path.lexists(checks.PROGRAM),
             "new_units": [service["unit"] for service in self._new_services()],
             "unsafe": unsafe,

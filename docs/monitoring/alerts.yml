@@ -109,14 +109,16 @@ groups:
       # A holder whose check fails loses its group, and is a standby from then on.
       - alert: CloudvipStandbyCheckFails
         expr: >-
-          cloudvip_check_success == 0
-          and on (job, instance) max by (job, instance) (cloudvip_group_held) == 0
+          (
+            cloudvip_check_success == 0 and on (job, instance) max by (job, instance) (cloudvip_group_held) == 0
+            or cloudvip_check_success == 0 and on (job, instance, group) cloudvip_group_held == 0
+          )
           unless on (job, instance) cloudvip_maintenance == 1
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} holds no VIP, and could not: check {{ $labels.check }} fails"
+          summary: "{{ $labels.instance }} could not take over: check {{ $labels.check }} fails"
           description: >-
             `cloudvip check {{ $labels.check }}` on the node says why.
 

@@ -23,7 +23,7 @@ class ActionModule(Action):
         model: Model,
         installed: dict[str, Any] | None = None,
     ) -> dict[str, Any]:
-        """Return the module's result, and add to its `report` the names of the checks that are new on the node."""
+        """Return the module's result, and add to its `report` what the node's installed checks say of the new ones."""
         # A check may contain a secret. As one `no_log` string, the request stays out of the node's journal.
         request = unsealed(json.dumps(check_trial.request(model)), self.values).encode("ascii")
         result = self.module(
@@ -36,4 +36,5 @@ class ActionModule(Action):
         )
         if "report" in result:
             result["report"]["new_checks"] = check_trial.new_checks(model, installed or {})
+            result["report"]["installed_groups"] = check_trial.installed_groups(installed or {})
         return result

@@ -17,7 +17,10 @@ from ._redaction import HIDDEN, SECRET_NAME
 _DEVICE = "fence_device"
 _GUARDED = (_DEVICE, "notify", "checks", "elector")
 # The keys of a health check whose values are not secret. The empty key stands for a value without a key.
-_PLAIN_KEYS = ("", "name", "type", "host", "port", "url", "status", "process", "interval", "timeout", "fall", "rise")
+_PLAIN_KEYS = (
+    *("", "name", "type", "group", "host", "port", "url", "status", "process"),
+    *("interval", "timeout", "fall", "rise"),
+)
 # Splits a URL into scheme, login, host and the rest. The password in the login may contain any character.
 _URL = re.compile(r"([A-Za-z][A-Za-z0-9+.-]*://)(.*@)?([^/?#\s]*)(.*)", re.S)
 _WORD = re.compile(r"[\w. -]*")

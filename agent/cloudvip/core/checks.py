@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Health checks, which test the application behind the VIPs. A node on which a check fails holds no group.
+"""Health checks, which test the application behind the VIPs. A node holds no group whose check fails there.
 
 keepalived starts a process for each check every few seconds, so each type of check imports its modules lazily.
 """
@@ -46,6 +46,7 @@ class Check(NamedTuple):
 
     timeout: in seconds. fall: the number of consecutive failures after which the check counts as failed.
     user: the account under which the engine runs it. definition: the check's JSON object, as the playbook wrote it.
+    group: the VIP group that it concerns; None for all.
     """
 
     name: str
@@ -54,6 +55,7 @@ class Check(NamedTuple):
     run: _Run
     user: str = _ROOT
     definition: Mapping[str, Any] = MappingProxyType({})
+    group: Optional[str] = None
 
 
 def _why(error: Exception) -> str:
@@ -182,16 +184,18 @@ def parse(reader: Reader, user: str = _ROOT) -> Check:
         _TYPES[kind](reader),
         user,
         reader.values(),
+        reader.optional_text("group"),
     )
 
 
-def load(path: str) -> List[Check]:
-    """Load this node's health checks from a file; none if the file does not exist. Raises ConfigError."""
+def load(path: str, *groups: str) -> List[Check]:
+    """Load all health checks, or those that concern `groups`; none if the file does not exist. Raises ConfigError."""
     if not os.path.exists(path):
         return []
     top = Reader(read(path), path)
     user = top.optional_text("user") or _ROOT
-    return [parse(reader, user) for reader in top.objects("checks")]
+    found = (parse(reader, user) for reader in top.objects("checks"))
+    return [check for check in found if not groups or check.group in (None, *groups)]
 
 
 def run_checks(checks: Iterable[Check], seconds: float = math.inf) -> Dict[str, str]:

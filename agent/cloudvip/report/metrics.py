@@ -138,7 +138,8 @@ def _node(mover: Mover, config: Config) -> Iterator[Sample]:
         yield Sample("cloudvip_quorum", NO_QUORUM not in kinds)
         yield Sample("cloudvip_quorum_device", quorum(config).device)
     for check in known:
-        yield Sample("cloudvip_check_success", check.name not in node.failing_checks, {"check": check.name})
+        labels = {"check": check.name, **({"group": check.group} if check.group else {})}
+        yield Sample("cloudvip_check_success", check.name not in node.failing_checks, labels)
 
 
 def _groups(mover: Mover, config: Config) -> Iterator[Sample]:

@@ -19,7 +19,7 @@ from ...module_utils._sealed import sealed_checks
 from .._base.paths import AGENT
 from .._base.types import Model
 from .._engines import engine_of
-from .._model.checks import as_service_check
+from .._model.checks import as_service_check, process_remedy
 from .._model.services import disk_of
 
 Reports = Mapping[str, Mapping[str, Any]]
@@ -94,9 +94,22 @@ def request(model: Model) -> dict[str, Any]:
 
 
 def new_checks(model: Model, installed: Mapping[str, Any]) -> list[str]:
-    """Return the names of the health checks that are new or changed on a node; all of them if their user changes."""
+    """Return the names of the health checks that are new or changed on a node; all of them if their user changes.
+
+    A check that has only been limited to a group is not new: that bars no node, and must work while the check fails.
+    """
     known = installed.get("checks", []) if installed.get("user", "root") == request(model)["user"] else []
-    return [check["name"] for check in sealed_checks(model.get("checks", ())) if check not in sealed_checks(known)]
+    known = sealed_checks(known)
+    return [
+        check["name"]
+        for check in sealed_checks(model.get("checks", ()))
+        if check not in known and {key: check[key] for key in check if key != "group"} not in known
+    ]
+
+
+def installed_groups(installed: Mapping[str, Any]) -> dict[str, str | None]:
+    """Return the group of each health check that a node has; None for a check of all groups."""
+    return {check["name"]: check.get("group") for check in installed.get("checks", ())}
 
 
 def _units(model: Model) -> dict[str, Mapping[str, Any]]:
@@ -117,11 +130,14 @@ def review_before_run(model: Model, reports: Reports) -> CheckReview:
     for check in model.get("checks", ()):
         refusal = _needs_holder_refusal(model, check, reports) or _failure(model, check, reports)
         review.refusals += [refusal] if refusal else []
-    review.refusals = review.refusals or _no_standby(model, reports)
+    review.refusals = review.refusals or list(
+        dict.fromkeys(each for group in model["groups"] for each in _too_few_nodes(model, group["name"], reports))
+    )
     review.warnings = [
-        f"cloudvip_checks: {name} fails on {node}: {why}. {node} cannot hold a group until it passes."
-        for node, report in reports.items()
-        for name, why in _new_failures(report).items()
+        f"cloudvip_checks: {check['name']} fails on {node}: {why}. {node} cannot hold "
+        f"{'group ' + check['group'] if 'group' in check else 'a group'} until it passes."
+        for check in model.get("checks", ())
+        for node, why in _new_failures(check, reports).items()
     ]
     tried = {unit for report in reports.values() for unit in report["tried"]}
     pending = {unit for report in reports.values() for unit in report["pending"]}
@@ -194,8 +210,12 @@ def _fails(model: Model, unit: str, node: str, why: str) -> str:
     return f"cloudvip_services: the check of {_units(model)[unit]['name']} fails on {node}: {why}."
 
 
-def _new_failures(report: Mapping[str, Any]) -> dict[str, str]:
-    return {name: why for name, why in report["failing"].items() if name in report["new_checks"]}
+def _new_failures(check: Mapping[str, Any], reports: Reports) -> dict[str, str]:
+    """Return why a check fails, for each node on which it is new."""
+    name = check["name"]
+    return {
+        n: each["failing"][name] for n, each in reports.items() if name in {*each["failing"]} & {*each["new_checks"]}
+    }
 
 
 def _unsafe(model: Model, reports: Reports) -> Iterator[str]:
@@ -253,50 +273,69 @@ def _needs_holder_refusal(model: Model, check: Mapping[str, Any], reports: Repor
     return ""
 
 
+def _served(model: Model, group: str | None, report: Mapping[str, Any]) -> list[str]:
+    """Return the groups that a node serves, and that are `group` or have VIPs of it until the run; all for None."""
+    vips = {vip["address"] for each in model["groups"] if each["name"] == group for vip in each["vips"]}
+    return [name for name in report["serves"] if group in (None, name) or vips & {*report["claims"].get(name, ())}]
+
+
+def _endangered(model: Model, check: Mapping[str, Any], report: Mapping[str, Any]) -> list[str]:
+    """Return the groups that a node would release because of this run, if the check fails there."""
+    name, group = check["name"], check.get("group")
+    if name not in report["new_checks"]:
+        # Only the VIPs that join its group are new to the check.
+        return [each for each in _served(model, group, report) if group not in (None, each)]
+    # A changed check also counts for its former groups, until keepalived has reloaded its configuration.
+    former = report["installed_groups"].get(name, group)
+    return sorted({*_served(model, group, report), *_served(model, former, report)})
+
+
 def _failure(model: Model, check: Mapping[str, Any], reports: Reports) -> str:
-    """Return a refusal if a new check fails on a holder, or fails on all nodes of a cluster with services."""
+    """Return a refusal if a check fails on a holder of VIPs for which it is new."""
     name = check["name"]
-    failures = {node: why for node, report in reports.items() if (why := _new_failures(report).get(name))}
-    holders = [node for node in failures if reports[node]["serves"]]
-    if holders:
-        fails = "\n".join(f"cloudvip_checks: {name} fails on {node}: {failures[node]}" for node in holders)
-        return (
-            f"{fails}\n{holders[0]} serves {', '.join(reports[holders[0]]['serves'])} and would release it. Start the "
-            f"checked service there, or correct the check; then run the playbook again.{_hint(model, check)}"
-        )
-    if model.get("services") and failures and len(failures) == len(reports):
-        node = next(iter(failures))
-        return (
-            f"cloudvip_checks: {name} fails on every node, on {node} with: {failures[node]}. Expected it to pass "
-            "before the cluster starts its services, because no node gets the VIPs otherwise. Start what it checks, "
-            f"or correct it.{_hint(model, check)}"
-        )
-    return ""
+    lost = {node: _endangered(model, check, report) for node, report in reports.items() if name in report["failing"]}
+    holders = [node for node in lost if lost[node]]
+    if not holders:
+        return ""
+    fails = "\n".join(f"cloudvip_checks: {name} fails on {node}: {reports[node]['failing'][name]}" for node in holders)
+    return (
+        f"{fails}\n{holders[0]} serves {', '.join(lost[holders[0]])} and would release it. Start the checked service "
+        f"there, or correct the check; then run the playbook again.{_hint(model, check)}"
+    )
 
 
-def _no_standby(model: Model, reports: Reports) -> list[str]:
-    """Return refusals if the new checks pass only on the holder, so that no standby could take over."""
-    passing = [node for node, report in reports.items() if not _new_failures(report)]
-    if len(passing) != 1 or not reports[passing[0]]["serves"]:
-        return []
-    refusals = []
-    for check in model.get("checks", ()):
-        name = check["name"]
-        failures = [f"{node}: {why}" for node, report in reports.items() if (why := _new_failures(report).get(name))]
+def _too_few_nodes(model: Model, group: str, reports: Reports) -> Iterator[str]:
+    """Yield refusals if the new checks of a group pass on no node, or only on its holder."""
+    checks = [check for check in model.get("checks", ()) if check.get("group") in (None, group)]
+    passing = [node for node in reports if not any(node in _new_failures(check, reports) for check in checks)]
+    is_only_holder = len(passing) == 1 and _served(model, group, reports[passing[0]])
+    for check in checks:
+        name, failures = check["name"], _new_failures(check, reports)
+        where = "; on ".join(f"{node}: {why}" for node, why in failures.items())
+        if failures and not passing:
+            yield (
+                f"cloudvip_checks: {name} fails on {'every node, on ' * (len(failures) == len(reports))}{where}. "
+                "Expected a node that passes all checks, because no node gets the VIPs otherwise. Start what it "
+                "checks, or correct it. If that needs the VIP first, as kubeadm does: run the playbook without this "
+                "check, set the program up on the holder and then on the other nodes, and add the check in a second "
+                f"run.{_hint(model, check)}"
+            )
         # If the holder has this check already, it fails only on a joining node, and the cluster loses no standby.
-        if failures and name in reports[passing[0]]["new_checks"]:
-            refusals.append(
-                f"cloudvip_checks: {name} passes on {passing[0]}, which serves the VIPs, and fails on "
-                f"{'; on '.join(failures)}. Expected a standby that passes all checks, or no node could take over. "
+        elif failures and is_only_holder and name in reports[passing[0]]["new_checks"]:
+            yield (
+                f"cloudvip_checks: {name} passes on {passing[0]}, which serves the VIPs, and fails on {where}. "
+                "Expected a standby that passes all checks, or no node could take over. "
                 f"If a standby is sick, repair it first.{_hint(model, check, always=True)}"
             )
-    return refusals
 
 
 def _hint(model: Model, check: Mapping[str, Any], always: bool = False) -> str:
-    """Return advice that shows how to rewrite a node's health check as the check of a service."""
-    units = list(_units(model).values())
+    """Return advice that shows how to rewrite a node's health check: with another type, or as a service's check."""
+    # keepalived's user may not signal other users' processes, so `killall -0` fails although the program runs.
+    remedy = process_remedy(check.get("command"))
+    advice = remedy and f" {remedy}."
+    units = [each for each in _units(model).values() if check.get("group") in (None, each["group"])]
     if not units and not always:
-        return ""
+        return advice
     entry = as_service_check(check, units[0] if len(units) == 1 else None)
-    return f" Does it check a service that runs only beside the VIPs? {_REMEDY}: {entry}"
+    return f"{advice} Does it check a service that runs only beside the VIPs? {_REMEDY}: {entry}"

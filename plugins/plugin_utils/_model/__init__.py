@@ -58,9 +58,9 @@ def build(raw: object, settings: Settings) -> Model:
     fencing = parse_fencing(settings, vips, problems)
     preferred = preferred_nodes(vips, settings.nodes, problems)
     failback = parse_failback(settings, all_valid and not preferred, problems)
-    checks = parse_checks(settings.checks, problems)
-    hooks = parse_hooks(settings.notify, settings.cloud, problems)
     names = list(dict.fromkeys(vip.group for vip in vips if vip.state == "present")) if all_valid else []
+    checks = parse_checks(settings.checks, names if all_valid else None, problems)
+    hooks = parse_hooks(settings.notify, settings.cloud, problems)
     services = parse_services(
         settings.services, names, checks, settings.engine, settings.fencing, settings.cloud, problems
     )

@@ -13,9 +13,10 @@ from typing import Any
 from urllib.parse import urlsplit
 
 from ...module_utils._secrets import masked
-from .._base.problems import Problems, checked_entry, read_choice, read_entries, read_name
+from .._base.problems import Problems, checked_entry, read_choice, read_entries, read_name, suggest
 from .._base.values import parse_int, text
 from .commands import check_no_shell
+from .vips import DEFAULT_GROUP
 
 HOST = re.compile(r"[A-Za-z0-9.:_-]+")
 # Allow only safe characters, because the process name is written to keepalived.conf without quotes.
@@ -89,14 +90,23 @@ TYPE_OPTIONS: Mapping[str, Mapping[str, _Option]] = {
 SERVICE_OPTIONS = {"timeout": _number(1, 20, 5), "fall": _number(1, 255, 2), "start_period": _number(1, 3600, 60)}
 KEYS = ("name", "type")
 _EXAMPLE = "{name: web, type: tcp, port: 80}"
+# Commands that only look for a process. The name is missing if the command is sealed, or has more than a name.
+_FINDS_PROCESS = re.compile(
+    rf"(?:\S*/)?(?:killall|pkill|pidof|pgrep)\s(?:\s*-[0qsx]\s)*\s*(?:(?=\w)({PROGRAM.pattern})\s*(?:$|[12&]?>))?"
+)
 
 
-def parse_checks(raw: object, problems: Problems) -> list[dict[str, Any]]:
-    """Return the valid health checks with their defaults, and add the errors of the others to `problems`."""
+def parse_checks(raw: object, groups: Collection[str] | None, problems: Problems) -> list[dict[str, Any]]:
+    """Return the valid health checks with their defaults, and add the errors of the others to `problems`.
+
+    Only a check that concerns one group has the key `group`.
+
+    :param groups: the VIP groups; None if they are unknown, because a VIP is invalid
+    """
     labels: dict[str, str] = {}
     checks = []
     for label, entry in read_entries("cloudvip_checks", raw, KEYS, f"a list of checks, such as [{_EXAMPLE}]", problems):
-        check = _parse_check(entry, label, problems)
+        check = _parse_check(entry, label, groups, problems)
         if check is None:
             continue
         name = check["name"]
@@ -106,7 +116,9 @@ def parse_checks(raw: object, problems: Problems) -> list[dict[str, Any]]:
     return checks
 
 
-def _parse_check(entry: object, label: str, problems: Problems) -> dict[str, Any] | None:
+def _parse_check(
+    entry: object, label: str, groups: Collection[str] | None, problems: Problems
+) -> dict[str, Any] | None:
     if not isinstance(entry, Mapping):
         problems.add(label, entry, f"a mapping with the keys name and type, such as {_EXAMPLE}")
         return None
@@ -117,10 +129,15 @@ def _parse_check(entry: object, label: str, problems: Problems) -> dict[str, Any
     known = {**COMMON_OPTIONS, **TYPE_OPTIONS[kind]}
     required = {"name": "a name of its own, such as name: web"}
     required.update({key: option.expectation for key, option in known.items() if option.default is None})
-    label, given = checked_entry(entry, label, ("name", "type", *known), required, problems)
+    label, given = checked_entry(entry, label, ("name", "type", *known, "group"), required, problems)
     check: dict[str, Any] = {"name": None, "type": kind}
     if "name" in given:
         check["name"] = read_name(f"{label}.name", given["name"], problems)
+    if "group" in given:
+        group = check["group"] = read_name(f"{label}.group", given["group"], problems)
+        if group and groups is not None and group not in groups:
+            expectation = f"a group of cloudvip_vips, {' or '.join(groups) or 'which has none'}{suggest(group, groups)}"
+            problems.add(f"{label}.group", given["group"], expectation)
     check.update(_values(label, given, known, problems))
     if len(problems.messages) == before and check["timeout"] > check["interval"]:
         expectation = f"at most the interval, {check['interval']}; write interval: {check['timeout']} too"
@@ -150,9 +167,17 @@ def _values(label: str, given: Mapping[str, Any], known: Mapping[str, _Option], 
         value = given.get(key, option.default)
         values[key] = None if value is None else option.parse(value)
         if value is not None and values[key] is None:
-            problems.add(f"{label}.{key}", value, option.expectation)
+            remedy = process_remedy(value) if key == "command" else ""
+            problems.add(f"{label}.{key}", value, option.expectation + (remedy and f". {remedy}"))
     check_no_shell(f"{label}.command", values.get("command"), problems)
     return values
+
+
+def process_remedy(command: object) -> str:
+    """Return the advice to use the type `process`, if a check's command only looks for a process; otherwise ""."""
+    found = _FINDS_PROCESS.match(command) if isinstance(command, str) else None
+    keys = found and f"type: process, process: {found[1] or 'NAME'}"
+    return f"To check that a program runs, replace type and command with {keys}" if keys else ""
 
 
 def as_service_check(check: Mapping[str, Any], service: Mapping[str, Any] | None) -> str:
@@ -162,4 +187,6 @@ def as_service_check(check: Mapping[str, Any], service: Mapping[str, Any] | None
     shown = {key: json.dumps(masked(f"cloudvip_checks.{key}", values[key]), ensure_ascii=False) for key in values}
     keys = "".join(f", {key}: {value}" for key, value in shown.items())
     name, unit = (service["name"], service["unit"]) if service else ("NAME", "UNIT")
-    return f"{{name: {name}, unit: {unit}, check: {{type: {check['type']}{keys}}}}}"
+    group = (service or check).get("group", DEFAULT_GROUP)
+    follows = f", group: {group}" if group != DEFAULT_GROUP else ""
+    return f"{{name: {name}, unit: {unit}{follows}, check: {{type: {check['type']}{keys}}}}}"

@@ -167,6 +167,13 @@ CAUSES: dict[str, tuple[dict[str, str | None], set[tuple[str, str]]]] = {
     "a check that fails on a standby": (failing("n2"), {("CloudvipStandbyCheckFails", "n2")}),
     # The engine is about to move the group.
     "a check that fails on the holder": (failing("n1"), set()),
+    "a check of one group that fails on the holder of another": (
+        {
+            series("cloudvip_check_success", "n1", check="api", group="api"): always(0),
+            series("cloudvip_group_held", "n1", group="api"): always(0),
+        },
+        {("CloudvipStandbyCheckFails", "n1")},
+    ),
     "metrics that are no longer written": (
         {series("node_textfile_mtime_seconds", "n2", file="/collector/cloudvip.prom"): recent(400)},
         {("CloudvipMetricsTooOld", "n2")},

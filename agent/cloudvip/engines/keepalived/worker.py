@@ -3,7 +3,6 @@
 
 import contextlib
 import math
-import os
 import threading
 from typing import Dict, Optional, Sequence
 
@@ -14,6 +13,7 @@ from cloudvip.base.model import Group
 from cloudvip.base.netdev import Interface, link_faults
 from cloudvip.base.process import ProcessError
 from cloudvip.base.systemd import systemctl
+from cloudvip.core import checks
 from cloudvip.core.failures import CHECK
 from cloudvip.core.mover import Mover
 from cloudvip.core.withheld import HEARD_PEER, OUTDATED_PEERS
@@ -59,8 +59,9 @@ class VrrpWorker(GroupWorker):
 
     def demote(self, delay: float = 0.0, planned: bool = False) -> None:
         """Count an unplanned FAULT of a master as a failed health check: keepalived does not report the cause."""
-        if self.schedule.master and not planned and os.path.exists(self._mover.checks_file):
-            self._mover.failures(self._name).count(CHECK)
+        with contextlib.suppress(ConfigError):
+            if self.schedule.master and not planned and checks.load(self._mover.checks_file, self._name):
+                self._mover.failures(self._name).count(CHECK)
         super().demote(max(delay, self._offer.remaining()) if self._offer and planned else delay, planned)
 
     def promote(self, resumed: bool = False, alone: bool = False) -> None:

@@ -145,7 +145,8 @@ def _start(mover: Mover, group: str, environment: Mapping[str, str]) -> Result:
         began = mover.clock.monotonic()
         try:
             with StallGuard(mover.clock, mover.stall_limit) as guard:
-                problem = _describe_failures(run_checks(load(mover.checks_file), seconds / 2)) or guard.stalled()
+                problem = _describe_failures(run_checks(load(mover.checks_file, group), seconds / 2))
+                problem = problem or guard.stalled()
         except ConfigError as error:
             problem = str(error)
         if problem:
@@ -229,9 +230,12 @@ def _is_audit_overdue(mover: Mover, group: str) -> bool:
 def _run_health_checks(mover: Mover, group: str, seconds: float) -> Result:
     """Run the holder's health checks, and fail the monitor if a check has failed `fall` times in a row."""
     from cloudvip.core.checks import load, run_checks
+    from cloudvip.core.succession import successors
 
     try:
-        checks = load(mover.checks_file)
+        # Until a run has told Pacemaker of a renamed or split group, its VIPs fail over with this one.
+        config = mover.readable_config()
+        checks = load(mover.checks_file, group, *(successors(config, mover.state, group) if config else ()))
         reasons = run_checks(checks, seconds)
         counts = _count(mover.state, group, reasons)
     except (ConfigError, OSError) as error:

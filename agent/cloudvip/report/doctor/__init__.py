@@ -194,11 +194,14 @@ def _checks(node: ExaminedNode) -> Iterator[Finding]:
         return
     reasons = checks.run_checks_as_user(configured, node.at_most(_SECONDS))
     node.failing_checks = reasons
-    for name, reason in reasons.items():
+    for check in (each for each in configured if each.name in reasons):
+        name, groups = check.name, (check.group,) if check.group else ()
+        text = f"{WOULD_NOT}check {name}{f' of group {check.group}' if groups else ''} fails: {reasons[name]}"
+        barred = "cannot hold that group" if groups else "holds no group"
+        remedy = fapolicyd.remedy(reasons[name]) or f"cloudvip check {name}; until it passes, this node {barred}"
         # Reported under ENGINE, which a run ignores at first: the engine is what bars this node, and the checked
         # service may start only after the engine.
-        remedy = fapolicyd.remedy(reason) or f"cloudvip check {name}; until it passes, this node holds no group"
-        yield Finding(Level.FAILURE, ENGINE, f"{WOULD_NOT}check {name} fails: {reason}", remedy, True, kind=CHECK)
+        yield Finding(Level.FAILURE, ENGINE, text, remedy, True, kind=CHECK, groups=groups)
     if configured and not reasons:
         yield ok("health checks", "all pass")
 

@@ -61,6 +61,7 @@ def _instance(model: Model, group: Mapping[str, Any], node: str, shared: Mapping
         "name": group["name"],
         "virtual_router_id": group["virtual_router_id"],
         "priority": _priorities(model["nodes"], group["preferred_node"])[node],
+        "checks": [each["name"] for each in model.get("checks", ()) if each.get("group") in (None, group["name"])],
         # The agent watches the VIPs' links, and steps down only for a better peer. Users' templates read this key.
         "tracked": [],
         "definitions": {shared["interface"]: f"$address_{shared['source'].replace('.', '_')}"},

@@ -58,7 +58,10 @@ def plan_transition(
     planned = instances_of({**model, "groups": [*model["groups"], *old_groups]})
     wanted = planned[: len(model["groups"])]
     # An old instance has new priorities, with which it must not preempt its master.
-    old = [{**instance, "preempt_delay": None} for instance in planned[len(wanted) :]]
+    old = [
+        {**each, "preempt_delay": None, "checks": _kept_checks(model, running.conf, each)}
+        for each in planned[len(wanted) :]
+    ]
     held = [instance for instance in wanted if instance["name"] in running.claimed]
     first = [instance for instance in wanted if instance in held or instance["virtual_router_id"] in present]
     return {
@@ -71,6 +74,13 @@ def plan_transition(
 
 def _old_group(instance: str, number: int) -> ModelGroup:
     return {"name": instance.removesuffix(_FORMER), "virtual_router_id": number, "preferred_node": None, "vips": []}
+
+
+def _kept_checks(model: Model, conf: str, old: Instance) -> list[str]:
+    """Return an old instance's health checks, with those that it tracks now: their group may have another name."""
+    found = re.search(rf"(?s)virtual_router_id {old['virtual_router_id']}\b.*?track_script \{{(.*?)\}}", conf)
+    names = {*old["checks"], *(found[1].split() if found else ())}
+    return [check["name"] for check in model.get("checks", ()) if check["name"] in names]
 
 
 def _joined(new: list[Instance], old: list[Instance]) -> list[Instance]:

@@ -15,6 +15,7 @@ from cloudvip.core.checks import parse
 from cloudvip_check_trial import dependencies
 from cloudvip_check_trial.trial import CheckTrial
 
+from tests.unit.agent.fakes import POD1
 from tests.unit.agent.health_checks import exists, http, script, tcp
 
 
@@ -49,3 +50,10 @@ def test_a_standby_stops_a_newly_managed_service_to_find_health_checks_that_depe
     report = trial.without_services()
 
     assert (report["stopped"], list(report["broken"])) == (["web"], ["ready"] * needs_service)
+
+
+def test_a_node_reports_the_vips_of_its_claims_because_the_run_may_regroup_them(bench) -> None:
+    bench.configure(POD1)
+    bench.mover.claim("main", 20)
+
+    assert CheckTrial("root", [], [], bench.state).before()["claims"] == {"main": [POD1["address"]]}

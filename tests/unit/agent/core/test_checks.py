@@ -138,6 +138,7 @@ def test_every_health_check_that_the_inventory_accepts_loads_on_the_node(tmp_pat
             {"name": "d", "type": "process", "process": "haproxy", "fall": 255},
             {"name": "e", "type": "script", "command": "/bin/sh -c 'exit 0'"},
         ],
+        None,
         problems,
     )
     file = tmp_path / "checks.json"

@@ -19,7 +19,7 @@ from cloudvip.report.metrics import metrics
 from tests.unit.agent.engines import test_ocf, test_unit
 from tests.unit.agent.engines.test_service_runner import configure, systemd
 from tests.unit.agent.faults.cases import DEAD
-from tests.unit.agent.health_checks import write
+from tests.unit.agent.health_checks import process, write
 from tests.unit.agent.tapped import Fault
 
 pytestmark = pytest.mark.usefixtures("root")
@@ -87,6 +87,13 @@ def test_rolling_restarts_are_never_delayed(flapping):
 def test_if_a_health_check_fails_after_each_claim_on_all_nodes_only_automatic_claims_are_delayed(flapping, bench):
     assert flapping.flap(5) == [0, 0, 0, 45, 45]
     assert bench.cloudvip("claim", "main")[0] == 0
+
+
+def test_with_keepalived_the_check_of_another_group_does_not_make_a_fault_count_as_flapping(bench, monkeypatch):
+    node = WithKeepalived(bench, monkeypatch)
+    write(bench.checks_file, process("web", "web", group="other"))
+
+    assert node.flap(5) == [0] * 5
 
 
 def test_failover_is_not_delayed_if_the_failure_counter_cannot_be_written(flapping, bench):

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import io
+import json
 from collections.abc import Callable
 from pathlib import Path
 from xml.etree import ElementTree
@@ -298,6 +299,26 @@ def test_a_vip_group_moves_when_a_health_check_has_failed_often_enough_in_a_row(
     assert codes == [(0, "")] * 5 + [(1, reason)]
     assert bench.log.lines[-1].startswith("warning: operation=monitor group=main outcome=failed problem=")
     assert "failure 2 in a row" in bench.log.lines[-2]
+
+
+@pytest.mark.parametrize(("group", "code"), [("main", 1), ("other", 0)])
+def test_a_check_with_a_group_fails_only_the_monitor_and_the_start_of_that_group(bench: Bench, group, code) -> None:
+    run("start", bench.mover)
+    write(bench.checks_file, script("api", "/bin/false", fall=1, group=group))
+
+    assert run("monitor", bench.mover, **RECURRING)[0] == code
+    run("stop", bench.mover)
+    assert run("start", bench.mover)[0] == code
+
+
+def test_the_check_of_a_renamed_group_moves_its_vips_before_pacemaker_knows_the_new_name(bench: Bench) -> None:
+    run("start", bench.mover)
+    bench.regroup({"api": json.loads(bench.config_file.read_text())["groups"]["main"]["vips"]})
+    write(bench.checks_file, script("api", "/bin/false", fall=1, group="api"))
+
+    code, reason = run("monitor", bench.mover, **RECURRING)
+
+    assert (code, "check api" in reason) == (1, True)
 
 
 def test_a_stop_resets_the_failure_counts_of_the_health_checks(bench: Bench, tmp_path: Path) -> None:

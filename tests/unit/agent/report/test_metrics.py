@@ -16,6 +16,7 @@ from cloudvip.report.metrics import Sample, metrics, render
 from tests.unit.agent.conftest import Bench
 from tests.unit.agent.emulated import Node
 from tests.unit.agent.fakes import POD1, TRANSIT
+from tests.unit.agent.health_checks import script, write
 
 SAMPLE = re.compile(r'([a-z_]+)\{((?:[a-z_]+="(?:[^"\\]|\\.)*",?)*)\} (\S+)')
 
@@ -151,6 +152,12 @@ def test_a_failing_health_check_is_exported_and_makes_the_node_not_ready(bench: 
 
     assert values(text, "cloudvip_check_success", check="web") == [0]
     assert values(text, "cloudvip_takeover_ready") == [0]
+
+
+def test_the_metric_of_a_check_has_its_group(bench: Bench) -> None:
+    write(bench.checks_file, script("web", "/bin/false", group="main"))
+
+    assert values(metrics(bench.mover), "cloudvip_check_success", check="web", group="main") == [0]
 
 
 def test_the_issue_and_expiry_times_of_the_token_are_exported(node: Node) -> None:

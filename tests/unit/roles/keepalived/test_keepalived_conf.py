@@ -177,6 +177,20 @@ def test_every_instance_tracks_a_script_for_each_health_check() -> None:
     )
 
 
+def test_only_the_instance_of_its_group_tracks_a_check_with_a_group() -> None:
+    found = conf(model(CHECK, {**CHECK, "name": "api", "group": "other"}))
+
+    assert list(found["vrrp_instance main"]["track_script"]) == ["cloudvip_consumer", "web"]
+    assert list(found["vrrp_instance other"]["track_script"]) == ["cloudvip_consumer", "web", "api"]
+    assert "vrrp_script api" in found
+
+
+def test_a_first_master_that_starts_without_a_group_has_no_unused_script() -> None:
+    wanted = model({**CHECK, "group": "other"})
+
+    assert "vrrp_script web" not in conf({**wanted, "groups": wanted["groups"][:1]})
+
+
 def test_every_instance_tracks_whether_the_fifo_consumer_is_running() -> None:
     script = conf(model())["vrrp_script cloudvip_consumer"]["script"]
 

@@ -14,7 +14,7 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.keepalived.tr
     plan_transition,
 )
 
-from tests.unit.roles.keepalived.test_keepalived_conf import MACS, NODES, model, template
+from tests.unit.roles.keepalived.test_keepalived_conf import CHECK, MACS, NODES, model, template, written
 
 # Each group's virtual router ID and VIPs. A letter is an address.
 Groups = dict[str, tuple[int, str]]
@@ -114,3 +114,16 @@ def test_steps_are_asked_for_by_the_holder_of_a_new_instance_and_by_all_nodes_wi
     vrrp = Vrrp(dict.fromkeys("abcd", "vr2"), CHANGES[change])
 
     assert [node for node in NODES if vrrp.plan(node)["needs_steps"]] == asking
+
+
+def test_an_old_instance_keeps_its_health_checks_while_their_group_is_renamed():
+    def checked(groups: Groups, *names: str) -> Any:
+        checks = [{**CHECK, "name": f"check{number}", "group": name} for number, name in enumerate(names)]
+        return cluster_model(groups) | {"checks": checks}
+
+    running = RunningKeepalived(written(checked(BEFORE, "main", "edge")), [], [])
+    after = checked(CHANGES["renamed on two nodes"], "web", "rim")
+
+    first = plan_transition(after, running, partial(instances, "vr1"))["first"]
+
+    assert {each["name"]: each["checks"] for each in first} == {"near": [], "main": ["check0"], "edge": ["check1"]}

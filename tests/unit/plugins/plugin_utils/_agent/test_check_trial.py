@@ -13,6 +13,7 @@ from typing import Any
 
 import pytest
 import yaml
+from ansible_collections.cloudvip.ha.plugins.module_utils._sealed import sealed
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.check_trial import (
     archive,
     new_checks,
@@ -43,7 +44,7 @@ def model(*services: dict[str, Any], checks: tuple[dict[str, Any], ...] = (PAGE,
 def reports(*nodes: dict[str, Any], **all_nodes: Any) -> dict[str, Any]:
     plain = {"serves": [], "new_checks": ["page"], "new_units": [], "pending": [], "locked_out": ""}
     empty = {key: {} for key in ("unsafe", "unsafe_services", "failing", "addresses", "answered_by", "tried")}
-    plain["of_other_engine"] = []
+    plain |= {"of_other_engine": [], "claims": {}, "installed_groups": {}}
     return {f"n{number}": {**plain, **empty, **all_nodes, **node} for number, node in enumerate(nodes, 1)}
 
 
@@ -87,7 +88,6 @@ def test_a_cluster_health_check_that_needs_a_managed_service_is_refused_and_a_se
         # The check is new on no node, or only on the second one.
         ([WEB], [HOLDS, SICK], {"new_checks": []}),
         ([WEB], [{**HOLDS, "new_checks": []}, SICK], {}),
-        ([], [SICK, SICK], {}),
         ([WEB], [{}, SICK], {}),
     ],
 )
@@ -203,3 +203,74 @@ def test_a_new_config_test_command_of_a_service_has_to_pass_on_at_least_one_stan
     found["n1"].update(HOLDS)
 
     assert len(review_before_run(model({**WEB, "test": "nginx -t"}), found).refusals) == refusals
+
+
+def test_a_new_cluster_is_refused_if_its_check_needs_the_vip_first_and_accepted_by_the_way_out():
+    (refusal,) = review_before_run(model(), reports(SICK, SICK)).refusals
+
+    assert "page fails on every node, on n1: Connection refused" in refusal
+    assert "run the playbook without this check" in refusal
+    assert review_before_run(model(checks=()), reports({}, {})).refusals == []
+    assert review_before_run(model(), reports(HOLDS, {})).refusals == []
+
+
+def test_a_failing_killall_is_pointed_to_the_type_process():
+    wanted = model(checks=(script("page", sealed("/usr/bin/killall -0 haproxy")),))
+
+    (refusal,) = review_before_run(wanted, reports(SICK, SICK)).refusals
+
+    assert refusal.endswith("type: process, process: NAME.")
+
+
+def grouped(*checks: dict[str, Any], services: tuple[dict[str, Any], ...] = ()) -> dict[str, Any]:
+    groups = [{"name": name, "vips": [{"address": f"10.0.0.{n}"}]} for n, name in enumerate(("api", "mail"), 50)]
+    return {**model(*services, checks=checks), "groups": groups}
+
+
+API, MAIL = {"serves": ["api"]}, {"serves": ["mail"]}
+PAGE_OF_API = {**PAGE, "group": "api"}
+
+
+@pytest.mark.parametrize(
+    ("nodes", "why"),
+    [
+        ([API, MAIL | SICK, {}], None),
+        ([MAIL, SICK], None),
+        ([API | SICK, MAIL, {}], "n1 serves api and would release it"),
+        ([API, MAIL | SICK], "passes on n1, which serves the VIPs, and fails on n2"),
+        ([MAIL | SICK, SICK], "fails on every node"),
+        # The run renames the group, or moves a VIP into it.
+        ([{"serves": ["main"], "claims": {"main": ["10.0.0.50"]}, **SICK}, {}, {}], "n1 serves main and would"),
+        ([MAIL | SICK | {"claims": {"mail": ["10.0.0.50"]}, "new_checks": []}, {}], "n1 serves mail and would"),
+        # The check has changed, and has concerned all groups so far.
+        ([API, MAIL | SICK | {"installed_groups": {"page": None}}, {}], "n2 serves mail and would"),
+        ([API, MAIL | SICK | {"installed_groups": {"page": "api"}}, {}], None),
+    ],
+)
+def test_a_check_of_one_group_is_judged_by_the_holder_and_the_standbys_of_that_group(nodes, why):
+    review = review_before_run(grouped(PAGE_OF_API), reports(*nodes))
+
+    assert [why in each for each in review.refusals] == [True] * bool(why)
+    assert why or "n2 cannot hold group api until" in review.warnings[0]
+
+
+@pytest.mark.parametrize(("group", "refusals"), [("api", 2), ("mail", 0)])
+def test_two_checks_may_leave_no_node_that_passes_both_only_if_their_groups_differ(group, refusals):
+    wanted = grouped(PAGE_OF_API, script("disk", "/bin/true", group=group))
+    found = reports(SICK, {"failing": {"disk": "status 1"}}, new_checks=["page", "disk"])
+
+    assert len(review_before_run(wanted, found).refusals) == refusals
+
+
+def test_limiting_a_check_to_a_group_needs_no_trial_but_widening_it_does():
+    assert new_checks(grouped(PAGE_OF_API), {"checks": [PAGE]}) == []
+    assert new_checks(grouped(PAGE), {"checks": [PAGE_OF_API]}) == ["page"]
+    assert new_checks(grouped(PAGE_OF_API), {"checks": [{**PAGE, "group": "mail"}]}) == ["page"]
+
+
+def test_the_suggested_service_check_names_a_service_of_the_checks_group():
+    services = {"name": "mta", "unit": "exim4", "group": "mail"}, {**WEB, "group": "api"}
+
+    (refusal,) = review_before_run(grouped(PAGE_OF_API, services=services), reports(SICK, SICK)).refusals
+
+    assert "{name: web, unit: nginx, group: api, check: " in refusal

@@ -25,7 +25,7 @@ def inventory(secret: str) -> dict[str, Any]:
 
 def model(variables: dict[str, Any]) -> Any:
     problems = Problems()
-    checks = parse_checks(variables["cloudvip_checks"], problems)
+    checks = parse_checks(variables["cloudvip_checks"], None, problems)
     services = parse_services(variables["cloudvip_services"], ["main"], checks, "pacemaker", "none", "none", problems)
     assert problems.messages == []
     return {"engine": "pacemaker", "checks": checks, "services": services}

@@ -18,7 +18,7 @@ DEFAULTS = {"interval": 2, "timeout": 1, "fall": 2, "rise": 2}
 
 def parsed(raw: object) -> tuple[list[dict[str, Any]], list[str]]:
     problems = Problems()
-    return parse_checks(raw, problems), problems.messages
+    return parse_checks(raw, ["api", "mail"], problems), problems.messages
 
 
 def test_defaults_are_filled_in_and_the_order_is_kept() -> None:
@@ -50,6 +50,8 @@ def test_explicit_values_override_the_defaults_and_numbers_may_be_strings() -> N
         ({**TCP, "prot": 1}, "cloudvip_checks[0] (web).prot = 1: there is no such key (did you mean 'port'?)"),
         ({**TCP, "name": None}, "cloudvip_checks[0].name is not set: expected a name of its own, such as name: web"),
         ({**TCP, "name": "Web 1"}, "cloudvip_checks[0] (Web 1).name = 'Web 1': expected a lower-case letter"),
+        ({**TCP, "group": "apy"}, "(web).group = 'apy': expected a group of cloudvip_vips, api or mail (did you mean"),
+        ({**TCP, "group": ["api"]}, "(web).group = ['api']: expected"),
         ({**TCP, "port": None}, "cloudvip_checks[0] (web).port is not set: expected a whole number from 1"),
         ({**TCP, "port": 65536}, "cloudvip_checks[0] (web).port = 65536: expected a whole number from 1 to 65535"),
         ({**TCP, "port": True}, "cloudvip_checks[0] (web).port = true: expected a whole number from 1 to 65535"),
@@ -97,3 +99,25 @@ def test_two_checks_with_the_same_name_are_refused() -> None:
 def test_cloudvip_checks_is_refused_if_it_is_not_a_list() -> None:
     example = "[{name: web, type: tcp, port: 80}]"
     assert parsed("web") == ([], [f"cloudvip_checks = 'web': expected a list of checks, such as {example}"])
+
+
+def test_a_check_may_name_its_vip_group_as_a_vip_does() -> None:
+    (check,), found = parsed([{**TCP, "group": "API"}])
+
+    assert (check["group"], found) == ("api", [])
+
+
+@pytest.mark.parametrize(
+    ("command", "process"),
+    [
+        ("killall -0 haproxy", "haproxy"),
+        ("pidof haproxy", "haproxy"),
+        ("pgrep -x haproxy", "haproxy"),
+        ("pkill -0 kube-apiserver", "kube-apiserver"),
+        ("pgrep -f 'haproxy -f /etc/haproxy'", "NAME"),
+    ],
+)
+def test_a_refused_command_that_looks_for_a_process_is_pointed_to_the_type_process(command: str, process: str) -> None:
+    _, (problem,) = parsed([{**SCRIPT, "command": command}])
+
+    assert problem.endswith(f"replace type and command with type: process, process: {process}")
