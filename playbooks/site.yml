@@ -156,7 +156,7 @@
   tasks:
     - name: Store the status of clusters with a failed node
       ansible.builtin.set_fact:
-        cloudvip_status: {well: false, problems: [The run has failed on another node of the cluster.], vips: {}}
+        cloudvip_status: {well: false, problems: [The run has failed for this cluster.], vips: {}}
       when: not __cloudvip_all_nodes_in_play
 
     - name: Skip clusters with a failed node

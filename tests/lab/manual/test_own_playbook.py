@@ -65,7 +65,8 @@ def test_a_first_run_the_users_tags_a_plan_and_a_new_vip(lab, repository, run):
     ran = plays(run(only_cluster))
     assert ("Set up the web servers" in ran, ran[-1]) == (False, "Run the smoke test")
     (holder,) = (node for node in ("n1", "n2") if "10.10.1.51" in lab.sh(node, "ip address"))
-    assert f'"shop is on {holder}"' in run("ansible-playbook watch.yml -i inventory").output
+    public = re.search(r"VIP shop 10.10.1.50 has the new public address ([\d.]+)\.", first.output)[1]
+    assert f'"{public} is on {holder}"' in run("ansible-playbook watch.yml -i inventory").output
 
 
 # The other roles need another cloud or topology. In check mode, each example leaves the cluster to the next one.

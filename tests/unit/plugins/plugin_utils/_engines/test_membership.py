@@ -136,7 +136,7 @@ def test_a_new_name_of_the_cluster_is_refused() -> None:
     (problem,) = judge({"n1": member, "n2": member})["problems"]
 
     assert problem.startswith("cloudvip_cluster = 'web': expected 'shop'")
-    assert problem.endswith("group_vars/web.yml: cloudvip_cluster: shop")
+    assert "write `cloudvip_cluster: shop` into the group_vars" in problem
 
 
 @pytest.mark.parametrize(
