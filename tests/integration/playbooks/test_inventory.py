@@ -131,4 +131,4 @@ def test_a_run_with_unreachable_nodes_points_to_the_ssh_settings(tmp_path: Path)
     assert "web2 does not answer" in last_lines(played)
     assert "the SSH user and the key" in last_lines(played)
     # No empty play follows the failure.
-    assert played.output.count("PLAY [") == 1
+    assert all("TASK [" in each for each in played.output.split("PLAY [")[1:]), played.output
