@@ -139,6 +139,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils import _cib
 from ..module_utils._maintenance import MAINTENANCE_FILE
 from ..module_utils._record import pcs
+from ..module_utils._totem import OPTIONS
 from ..module_utils._unexpected import run_module
 from ..module_utils._unfenced import unfenced
 
@@ -147,6 +148,7 @@ SERVICES = ("pacemaker", "corosync", "corosync-qdevice", "cloudvip-vrrp", "pcsd"
 # there.
 CMAP_KEYS = (
     *("totem.token", "totem.consensus", "totem.cluster_name", "totem.interface."),
+    *(f"totem.{name}" for name in OPTIONS),
     *("nodelist.", "quorum.", "runtime.members."),
 )
 _KEY = re.compile(r"^\s*key\s*:.*\n?", re.MULTILINE)

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
@@ -19,6 +19,15 @@ class Range(NamedTuple):
     low: float
     high: float
     unit: str
+
+
+def restart_advice(stop_steps: Sequence[str]) -> str:
+    """Return the steps for a change that needs the engine stopped on all nodes."""
+    steps = "".join(f"\n{number}. {step}" for number, step in enumerate([*stop_steps, "Run site.yml again."], 1))
+    return (
+        "Nothing was touched. With these steps the VIPs stay served, but cannot fail over until the run has started "
+        f"the engine again:{steps}"
+    )
 
 
 @dataclass(frozen=True)
@@ -45,6 +54,7 @@ class EngineRecord:
     :param traffic: the protocols and ports that the engine uses between nodes
     :param preflights: the roles whose entry point `preflight` must run: this engine's, and those it may replace
     :param check_stoppable: refuses to stop an engine that also runs something of the user's; the text names the cause
+    :param stop_steps: the steps with which a person stops it on all nodes so that the VIPs stay; a run starts it again
     :param timers: the valid range of each timer among the role's inputs
     :param control: how a playbook makes it move VIP groups; None if no playbook can
     :param objects: returns the IDs of the engine's objects for a model, so that nodes can detect missing ones
@@ -67,6 +77,7 @@ class EngineRecord:
     traffic: tuple[Traffic, ...] = ()
     preflights: tuple[str, ...] = ()
     check_stoppable: Callable[[Action, str], None] = lambda _task, _cause: None
+    stop_steps: tuple[str, ...] = ()
     timers: Mapping[str, Range] = field(default_factory=dict)
     control: Control | None = None
     objects: Callable[[Model], list[str]] = lambda _model: []

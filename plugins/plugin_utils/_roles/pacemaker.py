@@ -10,15 +10,17 @@ from functools import cached_property
 from typing import Any
 
 from .._base.action import Action
-from .._base.problems import RefusalError
+from .._base.problems import Problems, RefusalError
 from .._base.types import Model
 from .._engines import systemd
-from .._engines.pacemaker import agents, devices, plan, repositories
+from .._engines.pacemaker import ENGINE, agents, devices, plan, repositories, totem
 from .._engines.pacemaker.membership import users_resources
 from .._engines.pacemaker.plan import PacemakerCluster
 from .._engines.pacemaker.resources import AGENT, no_quorum_policy, pacemaker_resources, running_resources
 from .._engines.pacemaker.services import check_properties
-from .._inventory.inputs import facts_of
+from .._engines.record import restart_advice
+from .._inventory.clusters import differences
+from .._inventory.inputs import facts_of, refuse
 from .._model.devices import fence_devices
 from .._model.services import disk_of
 from .role import Result, RolePlanner
@@ -63,7 +65,25 @@ class PacemakerPlanner(RolePlanner):
         """Validate the role's options, and return the comparison of the present nodes with the role's model."""
         self._check_options()
         device = str(self.input("quorum_address")) if self.model.get("quorum_device") else ""
-        return self.cluster(self.model, self.nodes, device)
+        cluster = self.cluster(self.model, self.nodes, device)
+        if self.model["engine"] == self.name and (
+            changes := totem.needing_restart(self.totem, cluster.running_settings())
+        ):
+            raise RefusalError(" ".join([*changes, restart_advice(ENGINE.stop_steps)]))
+        return cluster
+
+    @cached_property
+    def consensus(self) -> int:
+        """The consensus timeout of corosync, in milliseconds."""
+        return plan.consensus(int(self.input("token")), int(self.input("consensus")))
+
+    @cached_property
+    def totem(self) -> dict[str, str]:
+        """The user's further options for the section `totem`. Raises RefusalError."""
+        problems = Problems()
+        options = totem.parse(self.input("totem"), int(self.input("token")), self.consensus, problems)
+        refuse(problems.messages or differences(self.nodes, self.task.hostvars, [totem.VARIABLE]))
+        return options
 
     def membership(self, cluster: PacemakerCluster) -> dict[str, Any]:
         """Refuse a change that would harm the cluster. Return the members, and this node's steps to join."""
@@ -75,10 +95,10 @@ class PacemakerPlanner(RolePlanner):
         return cluster.membership_of(self.task.node)
 
     def corosync_changes(self, cluster: PacemakerCluster) -> dict[str, Any]:
-        """Return the node `ids` and the `consensus` for corosync.conf, and the actions that the new file requires."""
-        ids, consensus = cluster.node_ids(), plan.consensus(int(self.input("token")), int(self.input("consensus")))
-        conf = self.task.render("corosync.conf.j2", {"__pacemaker_ids": ids, "__pacemaker_consensus": consensus})
-        return {"ids": ids, "consensus": consensus, **cluster.work_on(self.task.node, conf)}
+        """Return the node `ids`, `consensus` and `totem` for corosync.conf, and the actions that the file requires."""
+        values = {"ids": cluster.node_ids(), "consensus": self.consensus, "totem": self.totem}
+        conf = self.task.render("corosync.conf.j2", {f"__pacemaker_{name}": each for name, each in values.items()})
+        return {**values, **cluster.work_on(self.task.node, conf)}
 
     def services(self) -> dict[str, Any]:
         """Refuse services that cannot run here. Return their `units`' state, and if resource agents are missing."""

@@ -25,6 +25,7 @@ pacemaker_dc_deadtime: >-
 pacemaker_shell: pcs
 pacemaker_pcs_password: ""
 
+pacemaker_totem: {}
 pacemaker_properties: {}
 pacemaker_resource_defaults: {}
 pacemaker_wait_timeout: 120

@@ -69,6 +69,12 @@ argument_specs:
           A dead node is replaced after the token timeout plus this time, which a run raises until the sum exceeds 1 s. From 51 to 360000.
           By default 120% of the token timeout; with two nodes 30%, or as little as 15% with a quorum device.
         type: int
+      pacemaker_totem: &totem
+        description: >-
+          More options for the section C(totem) of C(corosync.conf), by name. A run refuses those that the role sets itself, such as C(token).
+        type: dict
+        default: {}
+        version_added: "0.9.0"
       pacemaker_secure_logging:
         description: Keep the cluster's key out of Ansible's output.
         type: bool
@@ -165,6 +171,7 @@ argument_specs:
       pacemaker_profile: *profile
       pacemaker_token: *token
       pacemaker_consensus: *consensus
+      pacemaker_totem: *totem
       pacemaker_quorum_address: *quorum_address
   remove:
     short_description: Stop Pacemaker and remove its configuration

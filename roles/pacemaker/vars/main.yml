@@ -97,6 +97,7 @@ __pacemaker_watched_nodes: >-
 __pacemaker_first_node: "{{ __pacemaker_plan.serving | default(__pacemaker_present_nodes) | first }}"
 __pacemaker_ids: "{{ __pacemaker_plan.ids }}"
 __pacemaker_consensus: "{{ __pacemaker_plan.consensus }}"
+__pacemaker_totem: "{{ __pacemaker_plan.totem }}"
 # The inventory name of the quorum server, or empty if the cluster has no quorum device.
 __pacemaker_quorum_device: "{{ pacemaker_model.quorum_device | default('') }}"
 # This marker file exists once the node has a certificate for this cluster from the current quorum server.

@@ -10,6 +10,13 @@ ENGINE = EngineRecord(
     units=("corosync.service", "pacemaker.service"),
     traffic=(COROSYNC,),
     preflights=("pacemaker",),
+    # The same as the role's stop.yml. A run recognises this maintenance mode by its id, and ends it.
+    stop_steps=(
+        "On one node: crm_attribute --name maintenance-mode --delete && "
+        "crm_attribute --name maintenance-mode --id cloudvip-paused --update YES",
+        "On every node: systemctl stop pacemaker",
+        "Then, on every node: systemctl stop corosync",
+    ),
     timers={
         "pacemaker_token": Range(200, 300_000, "milliseconds"),
         # `consensus` must exceed corosync's join timeout, which is 50 ms.

@@ -8,6 +8,7 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from ....module_utils._totem import RELOADED
 from ..._base.problems import RefusalError
 from ..._base.types import Model
 from . import corosync, new_key, out_of_service, votes
@@ -17,7 +18,7 @@ from .node_ids import corosync_ids
 # Milliseconds. The agent continues a claim after a freeze this long, so no other node may take over within that time.
 TOLERATED_FREEZE = 1000
 # Extract the same settings from corosync-cmapctl and from corosync.conf, to detect a missed reload.
-_RELOADED = "token|consensus|knet_ping_interval|knet_ping_timeout|ring0_addr|host|exec_holder"
+_RELOADED = "|".join(["token|consensus|knet_ping_interval|knet_ping_timeout|ring0_addr|host|exec_holder", *RELOADED])
 _RUNNING_KEYS = re.compile(rf"\.({_RELOADED}) \(\w+\) = (.+)")
 _IN_FILE = re.compile(rf"^ +({_RELOADED}): (.+)", re.MULTILINE)
 # Extracts the addresses of the nodes and the quorum device, from corosync.conf or from corosync-cmapctl.
@@ -105,6 +106,10 @@ class PacemakerCluster:
                     f"pacemaker_leaving_node = '{self._leaving}': expected a node whose corosync has stopped. "
                     "Run the entry point leave there first. Nothing was touched."
                 )
+
+    def running_settings(self) -> list[str]:
+        """Return the settings of each member whose corosync runs, as corosync-cmapctl prints them."""
+        return [text for node in self._membership["members"] if (text := self._states[node]["running"])]
 
     def node_ids(self) -> dict[str, int]:
         """Return each node's id: the one in the members' corosync.conf, or a free one. Raises RefusalError."""

@@ -24,7 +24,7 @@ def default(name: str, **inputs: Any) -> Any:
     return NativeEnvironment(undefined=StrictUndefined).from_string(DEFAULTS[name]).render(**inputs)
 
 
-def rendered(nodes: int, profile: str, device: str = "", token: int = 0, consensus: int = 0) -> str:
+def rendered(nodes: int, profile: str, device: str = "", token: int = 0, consensus: int = 0, **totem: str) -> str:
     names = [f"n{index}" for index in range(1, nodes + 1)]
     token = token or default("pacemaker_token", __pacemaker_profiles=PROFILES, pacemaker_profile=profile)
     consensus = consensus or default(
@@ -46,6 +46,7 @@ def rendered(nodes: int, profile: str, device: str = "", token: int = 0, consens
         __pacemaker_mark=VARS["__pacemaker_mark"],
         pacemaker_token=token,
         __pacemaker_consensus=plan.consensus(token, consensus),
+        __pacemaker_totem=totem,
     )
 
 
@@ -117,6 +118,12 @@ def test_the_traffic_is_encrypted() -> None:
     text = rendered(2, "fast")
 
     assert all(line in text for line in ("transport: knet\n", "crypto_cipher: aes256\n", "crypto_hash: sha256\n"))
+
+
+def test_further_options_stand_in_the_section_totem_itself() -> None:
+    totem = rendered(2, "fast", join="60", netmtu="1400").partition("totem {")[2].partition("interface {")[0]
+
+    assert (value(totem, "join"), value(totem, "netmtu")) == (60, 1400)
 
 
 def test_each_node_has_its_name_address_and_number() -> None:

@@ -269,7 +269,7 @@ def test_an_essential_service_after_a_non_essential_disk_is_refused(entries: lis
 
 def preflight(entry: object, properties: dict[str, object]) -> None:
     role = pacemaker.PacemakerPlanner(MagicMock())
-    role.model = {"services": parsed([entry])[0]}
+    role.model, role.totem = {"engine": "pacemaker", "services": parsed([entry])[0]}, {}
     role.input = {"properties": properties, "shell": "pcs", "pcs_password": ""}.get
     role.cluster = MagicMock()
     role.wanted_cluster()
