@@ -60,6 +60,7 @@ OWN_WORDS = {
     "Required if only VIPs in several subnets suggest routers.",
     "generated_pods": "list | `[]` | PODs from [Terraform](terraform.md#add-a-vip), in addition to `cloudvip_pods`.",
     "generated_vips": "list | `[]` | VIPs from [Terraform](terraform.md#add-a-vip), in addition to `cloudvip_vips`.",
+    "interface": "str | | The [interface](interfaces.md#the-interface-by-which-the-nodes-talk) for the heartbeats.",
     "linger": "bool | `true` | Whether the old holder [lingers](moves.md#the-old-holder-lingers) after a planned move.",
     "notify": "list | `[]` | [Hooks](#hooks) that are called when VIPs have moved.",
     "oci_cli": "bool | `false` | Whether to install [Oracle's CLI](../roles/oci_cli/README.md) on the nodes.",

@@ -51,7 +51,7 @@ def gather(host: Host, run: Run = run_program, has_ports: bool = False) -> Dict[
     for port in found:
         if _answers_for_others(port["interface"], links, host):
             port["answers_for_others"] = True
-    # List the interface with the default route first, because the cluster's own traffic uses the first one.
+    # List the interface with the default route first: by default, the cluster's own traffic uses the first one.
     found.sort(key=lambda port: (":" in port["private_ip"], not port["way_out"], "routed_networks" in port))
     if not found or ":" in found[0]["private_ip"]:
         raise NodeError("ip address show: no interface has an IPv4 address: expected one for cluster traffic")

@@ -136,6 +136,11 @@ class Config(NamedTuple):
         return bool(self.file.values().get("foreign_engine"))
 
     @property
+    def has_heartbeat_link(self) -> bool:
+        """Whether the node talks to its peers by a link of its own, whose loss says nothing about the VIPs' links."""
+        return bool(self.file.values().get("heartbeat_link"))
+
+    @property
     def fence_agents(self) -> Dict[str, str]:
         """The fence agent of each node's fence device, by node; empty unless the cluster uses fence devices."""
         return dict(self.file.values().get("fence_agents") or {})

@@ -121,6 +121,8 @@ def _claim(node: LocalNode, name: str, engine_knows: EngineKnows, patience: floa
 def _isolation(node: LocalNode, config: Config, group: Group, interfaces: Sequence[Interface]) -> str:
     """Return why the engine may have ordered this claim only because it does not hear the holder; else empty."""
     reason = isolation_reason(config, interfaces, node.state, node.clock)
+    if not reason and config.has_heartbeat_link and not (config.exclusive or node.reason):
+        reason = lost_heartbeat(config, interfaces)
     if reason:
         return "" if is_abandoned(node.cloud(config), group.vips, node.clock) else reason
     return lost_heartbeat(config, interfaces) if link_faults(interfaces, group.vips) and not node.reason else ""

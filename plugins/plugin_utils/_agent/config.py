@@ -78,6 +78,7 @@ def agent_config(
         # With an external elector, the nodes cannot exchange their health or move a group because of it.
         **({"watches_health": True} if engine_of(model).control is not None else {}),
         **({"foreign_engine": True} if engine_of(model).is_foreign else {}),
+        **({"heartbeat_link": True} if node in model.get("heartbeat_links", ()) else {}),
         **({"peer_traffic": traffic} if (traffic := _peer_traffic(model)) else {}),
         **({"engine_objects": ids} if (ids := engine_of(model).objects(model)) else {}),
         **({"services": services} if (services := _units(model)) else {}),

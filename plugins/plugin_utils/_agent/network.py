@@ -68,7 +68,8 @@ def reboot_warnings(model: Model, node: str, fact: Mapping[str, Any]) -> Iterato
     """Yield a warning for each interface of the cluster that would lose an address or a route at a reboot."""
     for index, interface in enumerate(fact.get("vnics", ())):
         name = interface["interface"]
-        if not interface.get("transient") or (index and name not in vip_interfaces(model, node)):
+        is_needed = not index or name in (model["interfaces"][node], *vip_interfaces(model, node))
+        if not (interface.get("transient") and is_needed):
             continue
         is_ours = interface["mac"] in _configured(model, node, fact)
         addresses = ([] if is_ours else [interface["private_ip"]]) + _secondary_ips(model, interface)

@@ -82,6 +82,15 @@ class Settings:
         "How quickly the cluster fails over when a node stops responding.",
         choices=("fast", "balanced", "tolerant"),
     )
+    interface: object = setting(
+        "",
+        "The interface by which the nodes talk to each other, such as a heartbeat link. Each node may have its own. "
+        "By default, a running cluster keeps its interface. A new one takes that of the default route, or that of a "
+        "VIP if there is no default route or the nodes have equal addresses there. In Oracle Cloud, AWS and OpenStack, "
+        "it is always the primary interface.",
+        has_parser=True,
+        per_node=True,
+    )
     linger: bool = setting(
         True,
         "Whether the old holder of a VIP group without services goes on answering for 30 seconds after a planned "

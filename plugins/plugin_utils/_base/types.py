@@ -116,9 +116,11 @@ class Model(TypedDict, total=False):
     profile: str
 
     nodes: list[str]
-    # The address and the name of each node's first interface.
+    # The address and the name of the interface by which each node talks to the others.
     addresses: dict[str, str]
     interfaces: dict[str, str]
+    # The nodes on which that interface is neither the first one nor that of a VIP.
+    heartbeat_links: list[str]
     # The facts about each node that all nodes store, so that a run can go on while some nodes are down.
     members: dict[str, dict[str, Any]]
 

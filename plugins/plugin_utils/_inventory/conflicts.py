@@ -82,8 +82,12 @@ def conflicts_with(own: ClusterResources, earlier: Sequence[ClusterResources]) -
 
 
 def _machine(fact: Mapping[str, Any]) -> str:
-    """Return a machine's unique ID: the instance ID, or else the first MAC address (OpenStack may give no ID)."""
-    return str(fact["instance_id"] or fact["vnics"][0]["mac"])
+    """Return a machine's unique ID: that of a cloud's instance, or else all its MAC addresses.
+
+    One MAC address is not enough: under Vagrant, all machines of a box have the same on their NAT interface.
+    """
+    macs = [interface["mac"] for interface in fact.get("vnics", ())]
+    return ", ".join(dict.fromkeys(macs)) if fact["instance_id"] in (None, "", *macs) else str(fact["instance_id"])
 
 
 def _compare(

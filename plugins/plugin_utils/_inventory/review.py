@@ -87,9 +87,10 @@ def virtual_routers(
     vnics: Mapping[str, Mapping[str, Any] | None],
     pods: object = (),
     virtual_router_ids: object = None,
+    **more: Any,
 ) -> dict[str, Any]:
-    """Return a cluster's VRRP router ids and the interfaces that carry its VRRP traffic."""
+    """Return a cluster's VRRP router ids and the interfaces that carry its VRRP traffic. `more` are `Settings`."""
     settings = Settings(
-        cluster=cluster, nodes=list(vnics), facts=vnics, pods=pods, virtual_router_ids=virtual_router_ids
+        cluster=cluster, nodes=list(vnics), facts=vnics, pods=pods, virtual_router_ids=virtual_router_ids, **more
     )
     return vrrp_routers_of(vips, settings)

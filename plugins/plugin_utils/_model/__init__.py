@@ -15,6 +15,7 @@ from .._base.types import Model, ModelGroup, ModelVip
 from .._clouds import CLOUDS, cloud_named
 from .absence import member_facts
 from .checks import parse_checks
+from .cluster_interface import cluster_ports, heartbeat_links
 from .elector import parse_elector
 from .failback import parse_failback
 from .fencing import parse_fencing
@@ -24,7 +25,7 @@ from .mtu import check_mtus
 from .notify import parse_hooks
 from .ports import Port, bind, check_capacity, check_ipv6, is_routed, is_unattached, only_of_absent_pods, read_ports
 from .quorum import check_quorum_device
-from .routing import forwarding_of, loose_interfaces_of, routing_of
+from .routing import check_isolation, forwarding_of, loose_interfaces_of, routing_of
 from .services import absent_services, parse_services
 from .settings import check_names, check_switches, plain_settings, read_settings
 from .vips import (
@@ -75,9 +76,11 @@ def build(raw: object, settings: Settings) -> Model:
     bindings = {vip.name: bind(vip, ports, settings.predicted, network, problems) for vip in vips}
     check_capacity(vips, bindings, settings, problems)
     check_ipv6(vips, bindings, settings, problems)
-    check_mtus([*vips, *unattached], bindings, ports, problems)
+    talking = cluster_ports(settings, ports, vips, bindings, problems)
+    check_mtus([*vips, *unattached], bindings, ports, talking, problems)
     present = [vip for vip in vips if vip.state == "present"]
     routing = routing_of(present, bindings, ports, settings, all_valid, problems)
+    check_isolation(present, bindings, ports, talking, problems)
     cloud_keys = network.model_keys(settings, len(present), problems)
     if problems.messages:
         raise ModelError(problems.messages)
@@ -97,8 +100,8 @@ def build(raw: object, settings: Settings) -> Model:
         **elector,
         **routing,
         "nodes": [str(node) for node in settings.nodes],
-        "addresses": {node: str(own[0].address) for node, own in ports.items()},
-        "interfaces": {node: _name(own[0]) for node, own in ports.items()},
+        "addresses": {node: str(port.address) for node, port in talking.items()},
+        "interfaces": {node: _name(port) for node, port in talking.items()},
         # Every node stores all members' interface facts, so that a later run can proceed while some nodes are down.
         "members": member_facts(settings.facts, only_of_absent_pods(vips, bindings, ports)),
         "checks": checks,
@@ -116,6 +119,8 @@ def build(raw: object, settings: Settings) -> Model:
         ],
         "absent": [_as_data(vip, bindings[vip.name]) for vip in vips if vip.state == "absent"],
     }
+    if links := heartbeat_links(talking, ports, bindings):
+        model["heartbeat_links"] = links
     if removed_services:
         model["absent_services"] = removed_services
     if unattached:
@@ -156,19 +161,20 @@ def vrrp_routers_of(raw: object, settings: Settings) -> dict[str, Any]:
     Bad input is ignored here; ``build`` reports it.
     """
     problems = Problems()
-    ids = virtual_router_ids(parse_vips(raw, settings, problems), False, settings, problems)
-    facts = [fact for fact in (settings.facts or {}).values() if fact and fact["vnics"]]
+    vips, ports = parse_vips(raw, settings, problems), read_ports(settings, problems)
+    bindings = {vip.name: bind(vip, ports, True, cloud_named(settings.cloud), problems) for vip in vips}
+    facts = {node: fact for node, fact in (settings.facts or {}).items() if fact}
     return {
         "cluster": str(settings.cluster),
-        "ids": ids,
+        "ids": virtual_router_ids(vips, False, settings, problems),
         "vnics": [
             {
-                "tenancy_id": fact["tenancy_id"],
-                "region": fact["region"],
-                "subnet_cidr": fact["vnics"][0]["subnet_cidr"],
-                "private_ip": fact["vnics"][0]["private_ip"],
+                "tenancy_id": facts[node]["tenancy_id"],
+                "region": facts[node]["region"],
+                "subnet_cidr": str(port.subnet),
+                "private_ip": str(port.address),
             }
-            for fact in facts
+            for node, port in cluster_ports(settings, ports, vips, bindings, problems).items()
         ],
     }
 

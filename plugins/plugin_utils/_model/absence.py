@@ -144,7 +144,7 @@ def dropped_peers(
     """
     # A node that did not answer has no facts.
     facts = [fact for node in present if (fact := _fact(hostvars[node]))]
-    current = {fact["vnics"][0]["private_ip"] for fact in facts}
+    current = {interface["private_ip"] for fact in facts for interface in fact["vnics"]}
     known = set(known)
     return {
         node: address

@@ -52,6 +52,10 @@ class Port:
         containing = (network for network in self.networks(address.version) if address in network)
         return max(containing, key=lambda network: network.prefixlen, default=None)
 
+    def reaches(self, address: Address) -> bool:
+        """Return whether an address is in one of the port's subnets, or in a network around its /32."""
+        return self.network_of(address) is not None or any(address in network for network in self.routed)
+
     @classmethod
     def from_fact(cls, fact: Mapping[str, Any]) -> Port:
         """Read one entry of the ``vnics`` list of the ``cloudvip_vnic`` fact."""

@@ -14,11 +14,9 @@ from .._base.settings import Settings
 from .._base.types import Model, ModelRouting, ModelSubnet
 from .._base.values import one_of
 from .addresses import Network
+from .cluster_interface import Bindings, Ports, own_use
 from .ports import Port
 from .vips import VipEntry
-
-Bindings = Mapping[str, Mapping[str, Port]]
-Ports = Mapping[str, Sequence[Port]]
 
 
 def routing_of(
@@ -39,7 +37,7 @@ def routing_of(
         _check_block(vip, bindings[vip.name], ports, problems)
     for vip in configured:
         _check_next_hops(vip, vips, bindings[vip.name], ports, problems)
-        _check_interface(vip, vips, bindings, ports, problems)
+        _check_interface(vip, vips, bindings, problems)
     is_shared = settings.sync_connections is True
     # In check mode a new POD has no interfaces and is not in `vips` yet, so do not refuse a lack of routed groups.
     if is_shared and all_valid and (groups or not (settings.pods and settings.predicted)):
@@ -63,6 +61,15 @@ def routing_of(
     return {**router, "routing": routing}
 
 
+def check_isolation(
+    vips: Sequence[VipEntry], bindings: Bindings, ports: Ports, talking: Mapping[str, Port], problems: Problems
+) -> None:
+    """Refuse `isolated` on a node's first interface, and on the one by which it talks to the other nodes."""
+    for vip in (vip for vip in vips if vip.router_settings.isolated):
+        if use := own_use(bindings[vip.name], ports, talking):
+            problems.add(f"{vip.label}.isolated", True, f"false: {use}, and all of it would be isolated")
+
+
 def forwarding_of(settings: Settings) -> str:
     """Return the forwarding mode. `auto` becomes `all` for existing routers that forward everything, else `routed`."""
     if settings.forwarding != "auto":
@@ -77,8 +84,9 @@ def loose_interfaces_of(model: Model, settings: Settings) -> Model:
     That takes a second way back to a client: another interface, or a VPN with the default route.
     """
     found = {}
-    for node, first in model["interfaces"].items():
+    for node in model["interfaces"]:
         ports = ((settings.facts or {})[node] or {})["vnics"]
+        first = ports[0]["interface"]
         if len(ports) > 1 or not ports[0].get("way_out", True):
             bindings = (vip["bindings"].get(node) for group in model["groups"] for vip in group["vips"])
             # A router also forwards by its first interface, and answers there the hosts behind the others.
@@ -184,9 +192,7 @@ def _check_next_hops(
             problems.add(f"{network.label}.via", network.via and str(network.via), expectation)
 
 
-def _check_interface(
-    vip: VipEntry, vips: Sequence[VipEntry], bindings: Bindings, ports: Ports, problems: Problems
-) -> None:
+def _check_interface(vip: VipEntry, vips: Sequence[VipEntry], bindings: Bindings, problems: Problems) -> None:
     """Refuse `snat` and `isolated` if they conflict with other uses of the interface: they affect all its traffic."""
     for node, port in bindings[vip.name].items():
         same_interface = [
@@ -198,9 +204,6 @@ def _check_interface(
             problems.add(f"{vip.label}.snat", True, expectation)
         if not vip.router_settings.isolated:
             continue
-        if port == ports[node][0]:
-            expectation = f"false: {port.interface} is the nodes' primary interface, and all of it would be isolated"
-            problems.add(f"{vip.label}.isolated", True, expectation)
         for other in same_interface:
             if not other.router_settings.isolated and port.network_of(other.address) != port.network_of(vip.address):
                 expectation = f"the same for {other.name}: all subnets of {port.interface} would be isolated"

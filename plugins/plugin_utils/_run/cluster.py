@@ -14,7 +14,7 @@ from .._base.problems import RefusalError, length_problems
 from .._base.sealing import sealed_model
 from .._base.settings import TABLE, Settings
 from .._base.types import Model
-from .._clouds import cloud_named, cloud_of
+from .._clouds import cloud_name, cloud_named, cloud_of
 from .._engines import ENGINES, engine_name, engine_named
 from .._inventory import clusters, conflicts, files, inputs, review, unseen_variables
 from .._inventory.command_line import foreign_playbooks
@@ -156,12 +156,13 @@ def compare_nodes(
     present = [node for node in nodes if node not in absent]
     if task.in_play(present)[:1] != [task.node]:
         return {}
-    engine = engine_name(engine)
-    vips, pods = review.all_entries(task.variable("node_vips"), ClusterInputs(task, cluster, nodes).settings())
+    engine, settings = engine_name(engine), ClusterInputs(task, cluster, nodes).settings()
+    vips, pods = review.all_entries(task.variable("node_vips"), settings)
     result: Result = {}
     if engine_named(engine).has_virtual_routers:
         facts, ids = inputs.facts_of(nodes, hostvars, {}), task.variable("node_virtual_router_ids")
-        result["virtual_routers"] = review.virtual_routers(vips, cluster, facts, pods, ids)
+        link = {"cloud": cloud_name(settings.cloud), "interface": settings.interface, "differing": settings.differing}
+        result["virtual_routers"] = review.virtual_routers(vips, cluster, facts, pods, ids, **link)
     try:
         if unreachable := clusters.unreachable_nodes(present, hostvars):
             raise RefusalError("\n- ".join([f"Nothing was touched in cluster {cluster}.", *unreachable]))

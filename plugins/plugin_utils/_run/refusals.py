@@ -20,7 +20,7 @@ from .._engines import engine_named, engine_of
 from .._engines.record import EngineRecord
 from .._inventory.inputs import facts_of, refuse
 from .._roles.firewall import refuse_conflicting_rules
-from .new_address import units_to_stop
+from .new_address import refuse_other_routes, units_to_stop
 from .regrouping import forced_moves
 
 
@@ -136,6 +136,7 @@ def check_model_on_node(task: Action, *, model: Model, probes_neighbours: bool) 
     _fapolicyd(task, model)
     _elector(task, model)
     refuse_blocking_routes(task, model=model)
+    refuse_other_routes(task, model)
     _kernel(task, model)
     _mtus(task, model)
     _maintenance(task, model)

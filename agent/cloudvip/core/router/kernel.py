@@ -121,11 +121,13 @@ def disable_forwarding(mover: Mover) -> List[str]:
 
     Return the changes. Raises as apply() does.
     """
-    routing, interfaces = routing_of(mover.config()), mover.netdev.read()
+    config = mover.config()
+    routing, interfaces = routing_of(config), mover.netdev.read()
     names = set(routing.interface_names(interfaces)) if routing.is_gated else set()
     if routing.cluster and routing.other_networks(interfaces):
-        # Keep forwarding on the cluster's interface, where the replies for containers and VPNs arrive.
-        names.discard(routing.cluster.interface)
+        # Keep forwarding on the node's first interface, where the replies for containers and VPNs arrive.
+        nics = config.site.get("members", {}).get(config.node, {}).get("vnics")
+        names.discard(nics[0]["interface"] if nics else routing.cluster.interface)
     return _set_sysctls(_forwarding(sorted(names)), "0")
 
 

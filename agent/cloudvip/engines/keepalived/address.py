@@ -58,9 +58,9 @@ class AddressGuard:
         mover, config = self._mover, self._mover.config()
         interfaces, own = mover.netdev.read(), (config.site.get("addresses") or {}).get(config.node)
         lost = lost_address(config, interfaces)
-        cut_off = "".join(
-            f"{each.name} has no uplink" for each in interfaces if each.uplink_lost and own in each.addresses
-        )
+        # The nodes at both ends of a heartbeat link lose it together, and the holder can go on serving.
+        tracked = [] if config.has_heartbeat_link else [each for each in interfaces if own in each.addresses]
+        cut_off = "".join(f"{each.name} has no uplink" for each in tracked if each.uplink_lost)
         standby = [name for name in config.vrrp if lost and not mover.state.has_claim(name)]
         for name in config.vrrp:
             waits = name in standby and self._silent.get(name, 0) < _SILENT_ROUNDS

@@ -9,7 +9,7 @@ from cloudvip.base.model import Vip
 from cloudvip.base.netdev import Entry, NetdevError, find, sysctl
 from cloudvip.base.process import TimedOutError
 from cloudvip.base.uplinks import UPLINKS
-from cloudvip.core.address import ADDRESS, LostAddress, lost_address
+from cloudvip.core.address import ADDRESS, LostAddress, lost_address, lost_heartbeat
 from cloudvip.engines.engine import is_active
 from cloudvip.report.doctor.node import ExaminedNode
 from cloudvip.report.doctor.router import probe_failure
@@ -25,6 +25,10 @@ def examine(node: ExaminedNode) -> Iterator[Finding]:
         return
     yield from examine_address(node)
     changed = changed_address(node)
+    lost = lost_heartbeat(node.config, node.interfaces) if node.config.has_heartbeat_link and not changed else ""
+    if lost:
+        # The engine reports the failure, that it does not hear its peers. This names the cause.
+        yield warning("heartbeat link", lost, "check its cable and the other end, and see ip address")
     for vip in node.by_interface.values():
         if changed and changed.old == _own_address(node, vip):
             continue

@@ -11,6 +11,7 @@ ENGINE = EngineRecord(
     traffic=(VRRP,),
     preflights=("keepalived", "pacemaker"),
     check_stoppable=check_stoppable,
+    stop_steps=("On every node: systemctl stop cloudvip-vrrp", "Then, on every node: systemctl stop keepalived"),
     timers={
         "keepalived_advert_int": Range(0.01, 40.95, "seconds"),
         # At least 2: with 1, every late advert would cause a split brain.

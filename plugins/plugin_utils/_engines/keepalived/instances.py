@@ -41,6 +41,7 @@ def keepalived_instances(
     interval, adverts = float(advert_int), int(down_timer_adverts)
     shared: dict[str, Any] = {
         "interface": model["interfaces"][node],
+        "is_heartbeat_link": node in model.get("heartbeat_links", ()),
         "source": model["addresses"][node],
         "peers": [model["addresses"][other] for other in model["nodes"] if other != node],
         "preempt_delay": None if preempt_delay is None else int(preempt_delay),

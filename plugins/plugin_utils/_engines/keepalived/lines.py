@@ -63,6 +63,7 @@ track_file cloudvip.address.{{}} {
 vrrp_instance {{}} {
     state BACKUP
     interface {{}}
+    dont_track_primary
     virtual_router_id {{}}
     priority {{}}
     advert_int {{}}

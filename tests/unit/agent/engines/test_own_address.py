@@ -120,6 +120,36 @@ def test_on_a_plain_network_a_standby_whose_own_ip_has_just_returned_claims_only
     assert bench.mover.claim("main", 10).outcome is Outcome.SUCCESS
 
 
+@pytest.fixture
+def heartbeat_link(bench):
+    """Let the node talk by ens5, which has no VIP and has lost its carrier."""
+    bench.ip.addresses["ens5"] = {"172.16.0.1": 24}
+    bench.ip.no_carrier.add("ens5")
+    bench.amend(heartbeat_link=True, site=site("vr1", "172.16.0.1", "172.16.0.0/24", "ens5", MACS["ens5"]))
+
+
+@pytest.mark.usefixtures("heartbeat_link")
+def test_a_standby_whose_heartbeat_link_is_down_says_so_and_claims_only_vips_that_nobody_serves(bench, plain):
+    plain.elsewhere.add(TRANSIT["address"])
+    assert bench.mover.claim("main", 10).outcome is Outcome.FAILED
+    assert [each.text for each in doctor(bench.mover) if "172.16.0.1 is down" in each.text and each.remedy]
+
+    plain.elsewhere.clear()
+
+    assert bench.mover.claim("main", 10).outcome is Outcome.SUCCESS
+
+
+@pytest.mark.parametrize(("is_dedicated", "weight"), [(True, NEUTRAL), (False, FAULT)])
+def test_a_bridge_without_an_uplink_puts_vrrp_into_fault_state_unless_it_is_a_heartbeat_link(
+    bench, monkeypatch, is_dedicated, weight
+):
+    bench.amend(heartbeat_link=is_dedicated)
+    cut_off = [each._replace(uplink_lost=True) for each in bench.mover.netdev.read()]
+    monkeypatch.setattr(bench.mover.netdev, "read", lambda: cut_off)
+
+    assert weights(bench, AddressGuard(bench.mover), 1) == [weight]
+
+
 def weights(bench, guard, rounds):
     found = []
     for _ in range(rounds):

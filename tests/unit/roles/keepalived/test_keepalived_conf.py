@@ -255,3 +255,8 @@ def test_the_fifo_consumer_has_only_network_capabilities_and_a_read_only_file_sy
 
     assert unit["CapabilityBoundingSet"] == ["CAP_NET_ADMIN", "CAP_NET_RAW"]
     assert (unit["ProtectSystem"], unit["ReadWritePaths"]) == (["strict"], ["/run/cloudvip"])
+
+
+def test_only_the_loss_of_a_heartbeat_link_leaves_an_instance_out_of_the_fault_state() -> None:
+    assert "dont_track_primary" in main({**model(), "heartbeat_links": NODES})
+    assert "dont_track_primary" not in main()

@@ -96,7 +96,8 @@ def change_of(name):
     return {}, others[0] if others else not default if isinstance(default, bool) else default * 2 or type(default)(1)
 
 
-@pytest.mark.parametrize("name", TABLE)
+# Another `cloudvip_interface` shows as other addresses of the nodes: see test_cluster_interface.py.
+@pytest.mark.parametrize("name", [name for name in TABLE if name != "interface"])
 def test_the_vips_playbook_refuses_exactly_the_changed_settings_that_need_a_full_run_of_site_yml(name):
     others, value = change_of(name)
 

@@ -21,7 +21,8 @@ MANAGED = host(persistence=Persistence())
 
 
 def reviewed(vips, cloud="none", node=MANAGED, **settings):
-    facts = dict.fromkeys(["n1", "n2"], fact_of(node, cloud))
+    facts = {name: fact_of(node, cloud) for name in ("n1", "n2")}
+    facts["n2"]["vnics"][0]["private_ip"] = "10.0.3.6"
     return review(vips, Settings("web", list(facts), facts, cloud=cloud, **settings))
 
 
