@@ -4,7 +4,7 @@
 from lab import bmc
 from tests.lab.support.cluster import other
 from tests.lab.support.lab import wait_until
-from tests.lab.support.recipe import Recipe, soak
+from tests.lab.support.recipe import Recipe, soak, topology
 from tests.lab.support.traffic import ask
 
 # The string SECOND is a prefix of each node's own address in that subnet, which would fool a substring match.
@@ -34,12 +34,40 @@ ip address add {new}/24 dev eth0
 ip route replace default via 10.20.1.1
 networkctl reload
 """
+# As in VirtualBox, all machines have the same address and MAC address on the interface with the default route. Nothing
+# is behind that interface here, so the package lists are fetched first, and the lab's networks get routes.
+ADD_NAT = r"""
+set -e
+apt-get update
+cat >/etc/systemd/system/nat.service <<UNIT
+[Unit]
+# Without udev, systemd-networkd would wait for the new interfaces.
+After=systemd-networkd-wait-online.service
+[Service]
+Type=oneshot
+ExecStart=ip link add nat0 up address 08:00:27:00:00:01 type veth peer name nat1
+ExecStart=ip link set nat1 up
+ExecStart=ip address add 10.0.2.15/24 dev nat0
+ExecStart=ip route replace default via 10.0.2.2
+[Install]
+WantedBy=network-online.target
+UNIT
+cd /etc/systemd/network
+sed -i /^Gateway=/d eth0.network
+printf '[Route]\nGateway=10.20.1.1\nDestination=%s\n' 10.20.0.0/16 198.18.0.0/15 >>eth0.network
+networkctl reload
+systemctl enable --now nat
+"""
 IPMI = {"ip": "{{ bmc_address }}", "username": bmc.USER, "password": bmc.PASSWORD, "lanplus": True}
 
 
 def prepare_hosts(cluster):
     for node in cluster.nodes:
         cluster.sh(node, PREPARE_HOST.format(stack=STACK, number=node[-1], ufw=UFW))
+
+
+def add_nat(cluster):
+    cluster.everywhere(ADD_NAT)
 
 
 def readdress(cluster, node):
@@ -84,3 +112,11 @@ ORDINARY_HOSTS = (
     PACEMAKER.then("hosts-keepalived", prepare_hosts, cloudvip_engine="keepalived", **_HOSTS),
     soak(PACEMAKER.then("hosts-pacemaker", prepare_hosts, **_HOSTS)),
 )
+_VAGRANT = Recipe(
+    "vagrant-pacemaker",
+    "lab-l2",
+    f"--cloud none --preinstalled {topology('heartbeat')}",
+    {"cloudvip_profile": "balanced", "pacemaker_totem": {"netmtu": 1400, "token_retransmits_before_loss_const": 10}},
+    prepare=add_nat,
+)
+VAGRANT = _VAGRANT, _VAGRANT.then("vagrant-keepalived", cloudvip_engine="keepalived")
