@@ -17,6 +17,12 @@ options:
     type: list
     elements: str
     required: true
+  introduced:
+    description:
+      - The release of keepalived that has added each keyword, such as V(2.2.3).
+      - With this option, check mode on a node without keepalived answers for the release that apt or dnf would install.
+    type: dict
+    version_added: "0.9.0"
 """
 
 EXAMPLES = r"""
@@ -28,7 +34,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 version:
-  description: Version of keepalived, null where it is not installed.
+  description: Version of keepalived, null where it is neither installed nor predicted by O(introduced).
   returned: success
   type: str
   sample: 2.2.7
@@ -41,7 +47,7 @@ keywords:
 
 import re
 import tempfile
-from typing import List, Sequence
+from typing import List, Optional, Sequence, Tuple
 
 from ansible.module_utils.basic import AnsibleModule
 
@@ -51,6 +57,13 @@ VERSION = re.compile(r"^Keepalived v(\S+)", re.MULTILINE)
 UNKNOWN = re.compile(r"unknown keyword\W+(\w+)", re.IGNORECASE)
 # A keyword that does not exist. If keepalived reports it as unknown, it would report the others too.
 NO_KEYWORD = "cloudvip_no_keyword"
+
+# The arguments with which each package manager prints the version that it would install.
+QUERIES = {
+    "apt-cache": ["show", "--no-all-versions", "keepalived"],
+    "dnf": ["--quiet", "repoquery", "--latest-limit=1", "--queryformat=Version: %{version}\n", "keepalived"],
+}
+OFFERED = re.compile(r"^Version: (?:\d+:)?(\d+(?:\.\d+)+)", re.MULTILINE)
 
 
 class FeaturesError(Exception):
@@ -86,14 +99,35 @@ def known(keywords: Sequence[str], output: str) -> List[str]:
     return [word for word in keywords if word not in unknown]
 
 
+def offered_version(module: AnsibleModule) -> Optional[str]:
+    """Return the version of keepalived that the package manager would install, or None if it offers none."""
+    for name, arguments in QUERIES.items():
+        program = module.get_bin_path(name)
+        found = program and OFFERED.search(module.run_command([program, *arguments])[1])
+        if found:
+            return found.group(1)
+    return None
+
+
+def _numbers(release: str) -> Tuple[int, ...]:
+    return tuple(map(int, release.split(".")))
+
+
 def main() -> None:
     module = AnsibleModule(
-        argument_spec={"keywords": {"type": "list", "elements": "str", "required": True, "no_log": False}},
+        argument_spec={
+            "keywords": {"type": "list", "elements": "str", "required": True, "no_log": False},
+            "introduced": {"type": "dict"},
+        },
         supports_check_mode=True,
     )
     program = module.get_bin_path("keepalived")
     if program is None:
-        module.exit_json(changed=False, version=None, keywords=[], msg="keepalived is not installed")
+        introduced = module.params["introduced"]
+        offered = offered_version(module) if introduced and module.check_mode else None
+        predicted = [word for word in introduced if _numbers(introduced[word]) <= _numbers(offered)] if offered else []
+        keywords = [word for word in module.params["keywords"] if word in predicted]
+        module.exit_json(changed=False, version=offered, keywords=keywords, msg="keepalived is not installed")
 
     def run(*arguments: str) -> str:
         # Ignore the exit status: keepalived 2.1.5 accepts any configuration, and later releases reject this one.

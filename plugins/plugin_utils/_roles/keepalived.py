@@ -44,7 +44,7 @@ class KeepalivedPlanner(RolePlanner):
         # Querying only this node is enough to detect drift: if another node supports fewer keywords, one of the two
         # nodes finds that its keepalived.conf differs.
         features = self.task.module_or_refuse(
-            "cloudvip.ha.keepalived_features", {"keywords": self.internal("keywords")}
+            "cloudvip.ha.keepalived_features", {"keywords": list(self.internal("keywords"))}
         )
         return self._plan([features], {})
 
@@ -70,7 +70,7 @@ class KeepalivedPlanner(RolePlanner):
     def other_work(self) -> Iterator[str]:
         """Yield a reason to run the role if the node has SELinux but lacks the role's SELinux policy module."""
         if self.task.command(["sh", "-c", f"test ! -e /etc/selinux/config || ls -d {self.internal('selinux')}"])["rc"]:
-            yield "SELinux confines keepalived"
+            yield "install the SELinux module for keepalived"
 
     def is_in_charge(self) -> bool:
         """Return whether this role has set up keepalived on the node. Other roles' planners may call this method."""
@@ -81,7 +81,7 @@ class KeepalivedPlanner(RolePlanner):
 def _instances(
     node: str, features: list[dict[str, Any]], interval: float, adverts: int, delay: Any, model: Model
 ) -> list[dict[str, Any]]:
-    # Ignore nodes without a keepalived version: in check mode, keepalived is not yet installed on a new node.
+    # Ignore new nodes that have no keepalived yet, unless check mode has predicted its version.
     known = [found["keywords"] for found in features if found["version"]]
     return keepalived_instances(model, node, interval, adverts, None if delay == "" else delay, known)
 

@@ -24,8 +24,8 @@ __keepalived_units: [keepalived.service]
 
 __keepalived_selinux: /var/lib/selinux/*/active/modules/400/cloudvip_keepalived
 
-# Configuration keywords that only some keepalived versions support.
-__keepalived_keywords: [down_timer_adverts]
+# Configuration keywords that only some keepalived versions support, each with the release whose notes announce it.
+__keepalived_keywords: {down_timer_adverts: 2.2.3}
 
 # The VRRP timers of each profile. advert_int is in seconds.
 __keepalived_profiles:
@@ -40,6 +40,10 @@ __keepalived_profiles:
 __keepalived_present_nodes: "{{ keepalived_nodes | reject('in', keepalived_absent_nodes) | list }}"
 # The VRRP instances to write into keepalived.conf.
 __keepalived_instances: "{{ __keepalived_plan.instances }}"
+
+# The running units that the role reloads or restarts if one of these files changes, for the list of a run's changes.
+__keepalived_restarts:
+  - {files: [dest: *conf], reload: [keepalived.service]}
 
 # The state that drift detection compares with the node: see Declaration in plugins/plugin_utils/_roles/role.py.
 __keepalived_declared:

@@ -94,3 +94,24 @@ def test_detection_fails_if_the_program_prints_no_keepalived_version(path: Path,
     install(path, version="usage: keepalived FILE")
 
     assert "but it printed: usage: keepalived FILE" in run(keepalived_features.main, keywords=KEYWORDS)["msg"]
+
+
+@pytest.mark.parametrize(
+    ("manager", "printed", "release", "known"),
+    [
+        ("apt-cache", "Package: keepalived\nVersion: 1:2.1.5-0.2+deb11u1", "2.1.5", []),
+        ("apt-cache", "Package: keepalived\nVersion: 1:2.2.3-1", "2.2.3", KEYWORDS[:1]),
+        ("dnf", "Version: 2.10.0", "2.10.0", KEYWORDS),
+        ("dnf", "Error: Failed to download metadata", None, []),
+    ],
+)
+def test_check_mode_answers_for_the_release_that_a_run_would_install(
+    path: Path, run: Run, manager: str, printed: str, release: str | None, known: list[str]
+) -> None:
+    (path / manager).write_text(f"#!/bin/sh\necho '{printed}'\n")
+    (path / manager).chmod(0o755)
+    introduced = dict(zip(KEYWORDS, ("2.2.3", "2.3.0"), strict=True))
+
+    answer = run(keepalived_features.main, check=True, keywords=KEYWORDS, introduced=introduced)
+
+    assert (answer["version"], answer["keywords"]) == (release, known)
