@@ -26,14 +26,13 @@ class ActionModule(Action):
         """Return the module's result, and add to its `report` what the node's installed checks say of the new ones."""
         # A check may contain a secret. As one `no_log` string, the request stays out of the node's journal.
         request = unsealed(json.dumps(check_trial.request(model)), self.values).encode("ascii")
-        result = self.module(
-            "cloudvip.ha.check_trial",
-            {
-                "stage": stage,
-                "request": base64.b64encode(request).decode("ascii"),
-                "code": base64.b64encode(check_trial.archive()).decode("ascii"),
-            },
-        )
+        options = {
+            "stage": stage,
+            "request": base64.b64encode(request).decode("ascii"),
+            "code": base64.b64encode(check_trial.archive()).decode("ascii"),
+        }
+        with self.waiting("a check has neither passed nor reached its time limit yet"):
+            result = self.module("cloudvip.ha.check_trial", options)
         if "report" in result:
             result["report"]["new_checks"] = check_trial.new_checks(model, installed or {})
             result["report"]["installed_groups"] = check_trial.installed_groups(installed or {})

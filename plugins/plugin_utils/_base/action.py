@@ -9,6 +9,7 @@ import inspect
 import re
 import shlex
 import sys
+import threading
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
@@ -328,6 +329,23 @@ class Action(ActionBase):
     def progress(self, line: str) -> None:
         """Print a progress message with the node's name."""
         self.display(f"{self.node}: {line}")
+
+    @contextlib.contextmanager
+    def waiting(self, reason: str) -> Iterator[None]:
+        """Print the reason as progress while the block takes long, as a module does that cannot print anything."""
+        began, done = time.monotonic(), threading.Event()
+
+        def report() -> None:
+            while not done.wait(_PROGRESS_INTERVAL):
+                self.progress(f"waiting, {time.monotonic() - began:.0f} s: {reason}")
+
+        reporter = threading.Thread(target=report, daemon=True)
+        reporter.start()
+        try:
+            yield
+        finally:
+            done.set()
+            reporter.join()
 
     def wait(self, awaited: Callable[[], str], timeout: float, pause: float = 1) -> None:
         """Poll `awaited` every `pause` seconds until it returns an empty string or `timeout` expires.

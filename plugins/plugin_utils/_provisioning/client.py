@@ -51,7 +51,8 @@ class CloudClient:
         """Return a module's result. A read-only call is retried while the cloud is busy. Raises RefusalError."""
         if read_only:
             return succeeded(self.attempts(module, options, check_mode=True)[-1])
-        return self._task.module_or_refuse(f"cloudvip.ha.{module}", {**self._connection, **options})
+        with self._task.waiting("the cloud has not confirmed all changes of this task yet"):
+            return self._task.module_or_refuse(f"cloudvip.ha.{module}", {**self._connection, **options})
 
     def plan(self, planner: Callable[[Preview], Result]) -> Result:
         """Run `planner` with modules in check mode, and return its plan. The task fails if it collected problems."""
