@@ -3,7 +3,7 @@
 # others continue; only errors in the inventory stop all clusters. The nodes of a cluster must run each task in lockstep, so every play sets the linear
 # strategy, overriding ansible.cfg. The first play validates the inputs of all roles, so later plays set `rolespec_validate: false`.
 
-- name: Validate the inventory, and run the preflight checks
+- name: Cloudvip 1/7 | Validate the inventory, and run the preflight checks
   hosts: "{{ groups | cloudvip.ha.cluster_hosts(sources=ansible_inventory_sources) }}"
   strategy: ansible.builtin.linear
   gather_facts: false
@@ -29,7 +29,7 @@
     - name: Attach network interfaces for new PODs
       ansible.builtin.include_tasks: tasks/pods.yml
 
-- name: Create the missing cloud resources
+- name: Cloudvip 2/7 | Create the missing cloud resources
   hosts: cloudvip
   strategy: ansible.builtin.linear
   gather_facts: false
@@ -56,7 +56,7 @@
       loop_control:
         loop_var: cloud_node
 
-- name: Configure the nodes of the clusters that need changes
+- name: Cloudvip 3/7 | Configure the nodes of the clusters that need changes
   hosts: cloudvip
   strategy: ansible.builtin.linear
   gather_facts: false
@@ -88,7 +88,7 @@
     - name: Apply the new configuration, verify it, and clean up the old one
       ansible.builtin.include_tasks: tasks/change.yml
 
-- name: Update public IPs and routes, and delete absent VIPs
+- name: Cloudvip 4/7 | Update public IPs and routes, and delete absent VIPs
   hosts: cloudvip
   strategy: ansible.builtin.linear
   gather_facts: false
@@ -124,7 +124,7 @@
         lock_state: released
 
 # Only the emergency procedure needs the CLI. So it is installed last, and a failure neither fails the run nor suppresses the verdict.
-- name: Install Oracle's CLI on nodes with cloudvip_oci_cli
+- name: Cloudvip 5/7 | Install Oracle's CLI on nodes with cloudvip_oci_cli
   hosts: cloudvip
   strategy: ansible.builtin.linear
   gather_facts: false
@@ -149,7 +149,7 @@
                 A node without a route to the package source needs oci_cli_index_url (a package index that it reaches) or oci_cli_wheel_dir (wheels
                 on the controller): see roles/oci_cli/README.md. To do without the CLI, set cloudvip_oci_cli: false.
 
-- name: Report the VIPs' holders and the failover readiness
+- name: Cloudvip 6/7 | Report the VIPs' holders and the failover readiness
   hosts: cloudvip
   strategy: ansible.builtin.linear
   gather_facts: false
@@ -166,3 +166,28 @@
       ansible.builtin.import_tasks: tasks/verdict.yml
       vars:
         verdict_expected: "{{ ansible_play_hosts_all }}"
+
+- name: Cloudvip 7/7 | List the changes
+  hosts: cloudvip
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  run_once: true
+  tasks:
+    - name: Collect the changes in the inventory, in the cloud and on the nodes
+      cloudvip.ha.run_plan:
+        step: list_changes
+        plan: "{{ run_plan }}"
+      register: run_listed
+
+    - name: Store the list as a fact of each node
+      ansible.builtin.set_fact:
+        cloudvip_changes: "{{ run_listed.changes }}"
+
+    - name: Store the list in the run's statistics, for AWX and for programs
+      ansible.builtin.set_stats:
+        data:
+          cloudvip_changes: "{{ run_listed.changes }}"
+
+    - name: Show what {{ 'a run would change' if ansible_check_mode else 'the run has changed' }}
+      ansible.builtin.debug:
+        var: cloudvip_changes

@@ -12,9 +12,9 @@ short_description: Ansible's default output, followed by a summary of changes, m
 description:
   - Prints the same as P(ansible.builtin.default#callback) while a playbook runs. After the recap, it prints the
     changes, the messages of C(debug) tasks and the reasons of failures, each text only once.
-  - If the run succeeds and the inventory has changed, the summary describes the changes in the inventory's terms.
-    Otherwise it lists the tasks that changed something.
-  - Each change in a cloud is also printed after the task that made it, because the summary shortens a long list.
+  - The changes are the list C(cloudvip_changes) with which C(site.yml) ends, followed by the other tasks that have
+    changed something. After a failure, these include the tasks of C(site.yml).
+  - Each change in a cloud is also printed after the task that made it.
   - With C(--diff), a change that is the same on several hosts is shown once.
   - With C(-v) failures are also shown in full where they happen.
 extends_documentation_fragment:
@@ -31,9 +31,10 @@ from typing import Any
 from ansible import constants, context
 from ansible.plugins.callback.default import CallbackModule as Default
 
-# The maximum number of changes that the summary lists. A first run has far more than anybody reads.
+# The maximum number of changed tasks that the summary lists. A first run has far more than anybody reads.
 MAX_CHANGES = 15
-IN_CLOUD = 'listed above with "cloud:"'
+# The name of a play of site.yml.
+SITE_PLAY = re.compile(r"Cloudvip \d+/\d+ ")
 # The keys of a result that hold the output of a program.
 OUTPUT_KEYS = ("stderr", "stdout", "module_stderr", "module_stdout")
 DEBUG_ACTIONS = ("debug", "ansible.builtin.debug", "ansible.legacy.debug")
@@ -48,14 +49,13 @@ class CallbackModule(Default):
 
     def __init__(self) -> None:
         super().__init__()
-        # These three map each text of the summary to the hosts that it concerns.
+        # These four map each text of the summary to the hosts that it concerns.
         self._changes: dict[str, list[str]] = {}
+        self._other_changes: dict[str, list[str]] = {}
         self._messages: dict[str, list[str]] = {}
         self._failures: dict[str, list[str]] = {}
-        # The changes that the action `plan` has announced. They are shown only if the run succeeds.
-        self._planned: list[str] = []
-        self._in_cloud: list[str] = []
-        self._minor: set[str] = set()
+        # The fact `cloudvip_changes`. It covers the changed tasks that are not in `_other_changes`.
+        self._listed: list[str] = []
         self._deferred_play: Any = None
         self._included: tuple[str, str] | None = None
         # The diffs that the current task has already shown, each with the first host that had it.
@@ -114,11 +114,13 @@ class CallbackModule(Default):
         in_cloud = (outcome.get("changed") and outcome.get("cloud_changes")) or []
         if outcome.get("changed"):
             # A single task makes all changes in a cloud, so list its `cloud_changes` instead of the task's name.
-            if not in_cloud:
-                _add(self._changes, _name(task), _target(task, host))
-            self._in_cloud += in_cloud
-            self._minor.update(outcome.get("minor_cloud_changes") or [])
-        self._planned += outcome.get("cluster_changes", [])
+            for text in in_cloud or [_name(task)]:
+                _add(self._changes, text, _target(task, host))
+                if not SITE_PLAY.match(self._play.get_name()):
+                    _add(self._other_changes, text, _target(task, host))
+        if "cloudvip_changes" in outcome and SITE_PLAY.match(self._play.get_name()):
+            self._listed += outcome["cloudvip_changes"]
+            outcome.pop("_ansible_verbose_always", None)
         if task.action in DEBUG_ACTIONS and "msg" in outcome and not task.loop and not self._display.verbosity:
             # The message of a `run_once` task concerns no particular host.
             _add(self._messages, _text(outcome["msg"]), "" if task.run_once else host)
@@ -183,32 +185,20 @@ class CallbackModule(Default):
         """Print the summary of changes, messages and failures, and clear it so that it is printed only once."""
         parts = [(_headed(text, hosts), None) for text, hosts in self._messages.items()]
         parts += [(_headed(text, hosts), constants.COLOR_ERROR) for text, hosts in self._failures.items()]
-        if self._changes or self._in_cloud:
+        tasks = self._other_changes if succeeded and self._listed else self._changes
+        if lines := [*self._listed, *_changed_tasks(tasks)]:
             title = "Would change" if context.CLIARGS.get("check") else "Changed"
-            lines = self._planned if succeeded and self._planned else self._changed_tasks()
-            lines = [*lines, *self._cloud_changes()]
             parts.insert(0, ("\n  ".join([f"{title}:", *lines]), constants.COLOR_CHANGED))
         for number, (text, color) in enumerate(parts):
             self._display.display(("\n" if number > 0 else "") + text, color=color)
-        for section in (self._changes, self._in_cloud, self._messages, self._failures):
+        for section in (self._listed, self._changes, self._messages, self._failures):
             section.clear()
 
-    def _cloud_changes(self) -> list[str]:
-        """Return the summary's lines for cloud changes. In a long list, changes of names and tags shrink to a count."""
-        every = list(dict.fromkeys(self._in_cloud))
-        major, minor = ([line for line in every if (line in self._minor) is wanted] for wanted in (False, True))
-        if len(every) > MAX_CHANGES and len(minor) > 1:
-            minor = [f"cloud: {len(minor)} changes of names and tags, {IN_CLOUD}"]
-        return [*_first(major, f"changes in the cloud, {IN_CLOUD}"), *minor]
 
-    def _changed_tasks(self) -> list[str]:
-        lines = [f"{task} ({', '.join(sorted(hosts))})" for task, hosts in self._changes.items()]
-        return _first(lines, 'tasks, listed above with "changed:"')
-
-
-def _first(lines: list[str], what: str) -> list[str]:
+def _changed_tasks(tasks: dict[str, list[str]]) -> list[str]:
+    lines = [f"{task} ({', '.join(sorted(hosts))})" for task, hosts in tasks.items()]
     more = len(lines) - MAX_CHANGES
-    return [*lines[:MAX_CHANGES], f"and {more} more {what}"] if more > 1 else lines
+    return [*lines[:MAX_CHANGES], f"and {more} more changes, listed above"] if more > 1 else lines
 
 
 def _name(task: Any) -> str:

@@ -32,6 +32,11 @@ options:
     type: list
     elements: path
     default: []
+  texts:
+    description: Internal to the collection. Files of which to return the text, if every user may read them.
+    type: list
+    elements: path
+    default: []
   readers:
     description: Internal to the collection. By the path of a file, the user whose primary group it should have.
     type: dict
@@ -104,6 +109,10 @@ in_force:
   type: bool
 checksums:
   description: The C(sha256) and C(mode) of each of O(checksums). Null if it does not exist, empty if it is no file.
+  returned: success
+  type: dict
+texts:
+  description: The text of each of O(texts) that is a world-readable file.
   returned: success
   type: dict
 unreadable:
@@ -190,6 +199,12 @@ def checksum(path: Path) -> Optional[Dict[str, Any]]:
     return {"sha256": hashlib.sha256(path.read_bytes()).hexdigest(), "mode": stat.S_IMODE(path.stat().st_mode)}
 
 
+def public_texts(paths: Sequence[str]) -> Dict[str, str]:
+    """Return the text of each path that is a regular file which every user may read."""
+    public = (path for path in paths if (checksum(Path(path)) or {}).get("mode", 0) & stat.S_IROTH)
+    return {path: Path(path).read_text(encoding="utf-8", errors="replace") for path in public}
+
+
 def leftovers(paths: Sequence[str]) -> List[str]:
     """Return the paths that exist and, according to the node's record, were written by a role."""
     found = [path for path in paths if os.path.lexists(path)]
@@ -207,6 +222,7 @@ def main() -> None:
             "units": {"type": "list", "elements": "str", "default": []},
             "settings": {"type": "list", "elements": "str", "default": []},
             "checksums": {"type": "list", "elements": "path", "default": []},
+            "texts": {"type": "list", "elements": "path", "default": []},
             "readers": {"type": "dict", "default": {}},
             "unwanted": {"type": "list", "elements": "path", "default": []},
             "programs": {"type": "dict", "default": {}},
@@ -247,6 +263,7 @@ def main() -> None:
         states={unit: found["ActiveState"] for unit, found in zip(units, paragraphs(shown, "=")) if found},
         in_force=set(settings) <= set(sysctl_output.splitlines()),
         checksums={path: checksum(Path(path)) for path in module.params["checksums"]},
+        texts=public_texts(module.params["texts"]),
         unreadable=[path for path, user in module.params["readers"].items() if lacks_group_of(user, Path(path))],
         leftovers=leftovers(module.params["unwanted"]),
         programs={path: installed(Path(path), python) for path, python in module.params["programs"].items()},

@@ -5,7 +5,8 @@
 
 DOCUMENTATION = r"""
 module: run_plan
-short_description: Find out which roles have work in a run of site.yml (internal)
+short_description: Find out which roles have work in a run of site.yml, and list the run's changes
+  (internal)
 version_added: 0.9.0
 author: The cloudvip authors (!UNKNOWN)
 description:
@@ -24,8 +25,13 @@ options:
         configuration is harmful.
       choose: Plan the run for all clusters. Call it once, when each node has the result of
         C(survey_node) in C(run_survey).
+      list_changes: 'Return the C(changes) of all clusters: in the inventory, in the cloud,
+        and on the nodes. Call it once, at the end.'
   model:
     description: The cluster's model, which the role C(node) builds. For V(survey).
+    type: dict
+  plan:
+    description: The result of the step C(choose). For V(list_changes).
     type: dict
 """
 

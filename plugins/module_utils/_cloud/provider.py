@@ -61,12 +61,9 @@ def run_step(cluster: ClusterSpec, provider: Provider, step: str, check_mode: bo
     converged = converge(provider.plan, provider.retry, check_mode, [phase for phase in PHASES if phase == step])
     first, last = converged.first, converged.last
     public = first.result["public"]
-    minor = (f"cloud: {each}" for each in converged.steps if not each.affects_service)
     return {
         **converged.result,
         "cloud_changes": _named((f"cloud: {each}" for each in converged.steps), cluster, first),
-        # Changes that affect only names, tags or ownership marks. The run's summary lists them last.
-        "minor_cloud_changes": _named(minor, cluster, first),
         **({} if cluster.is_removed else {"security": provider.security()}),
         "pending": [phase for phase in PHASES if last.steps_of([phase])],
         # Include the first plan's notes: the last plan no longer sees an object that was returned to the user.

@@ -27,7 +27,7 @@ RunModule = Callable[[str, Data, bool], Result]
 # The keys of the previous step's result that a step without work returns unchanged.
 _KEPT = (
     "pending", "vips", "fingerprint", "found", "completed_model", "new", "brought", "messages", "examined",
-    "has_routers",
+    "has_routers", "applied",
 )  # fmt: skip
 # The result keys that all clouds' modules share. The other keys go into `found`.
 _OF_MODULE = ("changed", "diff", "cloud_changes", "pending", "notes", "new", "brought", "invocation", "warnings")
@@ -122,7 +122,7 @@ class CloudObjects:
 
     def plan_cloud_objects(self) -> Result:
         """Refuse everything that cannot work, and return in `pending` the phases that have work."""
-        return _outcome(self.request, self._call("plan", read_only=True), {})
+        return {**_outcome(self.request, self._call("plan", read_only=True), {}), "applied": []}
 
     def create_cloud_objects(self) -> Result:
         """Create the missing objects."""
@@ -155,13 +155,17 @@ class CloudObjects:
         return self.run(f"{self.request.cloud}_cluster", options, read_only)
 
     def _apply(self, phase: str) -> Result:
-        """Apply a phase, unless the previous step planned the same request and found no work for that phase."""
+        """Apply a phase, unless the previous step planned the same request and found no work for that phase.
+
+        The result's `applied` has the changes of this step and of all steps since the plan.
+        """
         earlier = self.earlier if self.earlier.get("fingerprint") == self.request.fingerprint else {}
         if earlier and phase not in earlier["pending"] and not self.assume_drift:
             return {**{key: earlier[key] for key in _KEPT}, "changed": False}
         outcome = _outcome(self.request, self._call(phase, read_only=False), earlier)
+        applied = [*self.earlier.get("applied", ()), *outcome["cloud_changes"]]
         # In check mode, the phase still has work. A later step must not report that again.
-        return {**outcome, "pending": [each for each in outcome["pending"] if each != phase]}
+        return {**outcome, "applied": applied, "pending": [each for each in outcome["pending"] if each != phase]}
 
     def _teardown(self, phase: str, read_only: bool) -> Result:
         # Without a fingerprint, no later step mistakes this result for the plan of a cluster that stays.

@@ -64,13 +64,21 @@ class AgentPlanner(RolePlanner):
     def other_work(self) -> Iterator[str]:
         """Yield the pending changes of services, interfaces and routing that the role's files do not show."""
         if self.planned["services"]["have_checks"] and self.internal("reviewed")["pending"]:
-            yield "the check of a service is not in force"
+            yield "enable the new checks of services"
         if self.planned["new_interfaces"]:
-            yield "a VIP needs an interface that cloudvip has not configured"
+            yield "configure the interfaces of new VIPs"
         if self.planned["network"]["has_retired"]:
-            yield "no VIP needs one of the interfaces"
-        if self.input("vnic")["site"].get("routing") and "routing" not in self.model:
-            yield "the node has the services of a router"
+            yield "give back the interfaces that no VIP needs"
+        if (self.input("vnic").get("site") or {}).get("routing") and "routing" not in self.model:
+            yield "remove the services of a router"
+
+    def effects(self) -> Iterator[str]:
+        """Yield the units that the cluster takes control of, and those that it gives back."""
+        services, site = self.planned["services"], self.input("vnic").get("site") or {}
+        for unit in (service["unit"] for service in services["following"]):
+            if unit.removesuffix(".service") not in site.get("units", ()):
+                yield f"run {unit} only on the holder of its VIP group"
+        yield from (f"stop {unit}, and disable it unless it was enabled before" for unit in services["removed"])
 
 
 def run_agent_command(task: Action, *, argv: list[str]) -> Result:

@@ -64,20 +64,20 @@ def differing(files: Iterable[Mapping[str, str]], checksums: Mapping[str, Mappin
 
 
 def differences(declared: Mapping[str, Any], found: Mapping[str, Any]) -> Iterator[str]:
-    """Yield a description of each package, user, unit or sysctl setting in which a node differs from a declaration.
+    """Yield the change for each package, user, unit or sysctl setting in which a node differs from a declaration.
 
     :param found: the result of the module `node_info`
     """
-    yield from (f"{name} is not installed" for name in declared["packages"] if name not in found["packages"])
-    yield from (f"the user {name} is missing" for name in declared["users"] if name in found["missing_users"])
+    yield from (f"install {name}" for name in declared["packages"] if name not in found["packages"])
+    yield from (f"create the user {name}" for name in declared["users"] if name in found["missing_users"])
     for unit in declared["units"]:
         if found["states"].get(unit) != "active" or found["file_states"].get(unit) not in ("enabled", "static"):
-            yield f"{unit} is not running and enabled"
+            yield f"start and enable {unit}"
     for unit in declared["stopped_units"]:
         if found["states"].get(unit) not in ("inactive", "failed") or found["file_states"].get(unit) == "enabled":
-            yield f"{unit} is running or enabled"
+            yield f"stop and disable {unit}"
     if declared["settings"] and not found["in_force"]:
-        yield "the kernel has other settings"
+        yield "apply the kernel settings"
 
 
 def has_old_lists(age: int | None, oldest: int | None) -> bool:

@@ -19,4 +19,4 @@ class ExternalPlanner(RolePlanner):
     def other_work(self) -> Iterator[str]:
         """Yield a reason if Pacemaker or keepalived still has to be stopped."""
         if PacemakerPlanner(self.task).is_in_charge() or KeepalivedPlanner(self.task).is_in_charge():
-            yield "another engine is in charge"
+            yield "stop the previous engine"

@@ -19,6 +19,7 @@ from . import firewall_opening
 from .role import RolePlanner
 
 _FIREWALLD = "firewalld.service"
+_RULES_DIFFER = "update the firewall's rules"
 # What the module firewalld_policies reports of a newly installed firewalld.
 _NEW_FIREWALLD = {"closed_zones": [], "ban_zones": ["block", "drop"], "priority": LAST}
 # The keys of a node's stored `site` on which its firewall rules depend.
@@ -95,11 +96,12 @@ class FirewallPlanner(RolePlanner):
     def other_work(self) -> Iterator[str]:
         """Yield a reason to run the role if the active firewall rules or firewalld policies differ from the plan."""
         if self.planned["lacks_rules"] or self.planned["has_previous_engine"]:
-            yield "the firewall has other rules"
-        elif self.planned["provider"] == "firewalld":
+            yield _RULES_DIFFER
+        if self.planned["provider"] == "firewalld" and self.planned["firewalld_runs"]:
             arguments = {"policies": self.internal("policies"), "interfaces": self.planned["interfaces"]}
-            if self._predict("firewalld_policies", openings=self.planned["admitted"], **arguments)["changed"]:
-                yield "firewalld has other policies"
+            found = self._predict("firewalld_policies", openings=self.planned["admitted"], **arguments)
+            if found["changed"]:
+                yield f"reload {_FIREWALLD}" if ["--reload"] in found["commands"] else _RULES_DIFFER
 
     def _predict(self, module: str, **options: Any) -> dict[str, Any]:
         return self.task.module_or_refuse(f"cloudvip.ha.{module}", options, check_mode=True)

@@ -25,7 +25,7 @@ from .._model.devices import fence_devices
 from .._model.services import disk_of
 from .role import Result, RolePlanner
 
-_CIB_DIFFERS = "the CIB differs"
+_CIB_DIFFERS = "update the CIB"
 # Seconds that one call of the module `pacemaker_cib` waits for nodes. A running module cannot print progress, so
 # `apply_cib` calls it repeatedly.
 _CIB_TIMEOUT = 10
@@ -53,7 +53,7 @@ class PacemakerPlanner(RolePlanner):
     def _plan(self) -> dict[str, Any]:
         cluster = self.wanted_cluster()
         result = {**self.membership(cluster), **self.corosync_changes(cluster), **self.services()}
-        result["reasons"] += ["an agent is missing"] if result["lacks_agents"] else []
+        result["reasons"] += ["install the resource agents of the services"] if result["lacks_agents"] else []
         return result
 
     def cluster(self, model: Model, nodes: list[str], device: str = "") -> PacemakerCluster:
@@ -155,14 +155,24 @@ class PacemakerPlanner(RolePlanner):
     def other_work(self) -> Iterator[str]:
         """Yield reasons to run the role: a differing CIB, the password of pcs, or disabled repositories."""
         if self._prediction.get("failed"):
-            yield "the CIB could not be compared"
+            yield "update the CIB if it differs, which cannot be tested before the run"
         elif self._prediction.get("changed"):
             yield _CIB_DIFFERS
         if self.internal("pcs_password"):
-            yield "the password of pcs has to be tried"
+            yield "check the password of pcs"
         elif self.internal("state")["pcs"]["password"]:
-            yield "the password of pcs has to be locked"
-        yield from (f"the repository {name} is disabled" for name in self.planned["repositories"])
+            yield "lock the password of pcs"
+        yield from (f"enable the repository {name}" for name in self.planned["repositories"])
+
+    def effects(self) -> Iterator[str]:
+        """Yield the reload of corosync, and the running resources that Pacemaker's scheduler would interrupt."""
+        services = self.internal("state")["services"]
+        if self.planned["needs_reload"] and services["corosync"]["state"] == "active":
+            yield "reload corosync on all members"
+            has_device = self.model.get("quorum_device") and services["corosync-qdevice"]["state"] == "active"
+            if has_device and self.planned["may_restart_qdevice"]:
+                yield "restart corosync-qdevice.service"
+        yield from (f"Pacemaker: {action}" for action in self._prediction.get("interrupted", ()))
 
     @property
     def uses_dnf(self) -> bool:

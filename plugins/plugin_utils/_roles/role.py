@@ -57,7 +57,7 @@ class Drift(TypedDict):
     """The differences between a node and a role's declaration.
 
     :param found: whether there is drift, so that the role has to run its `converge.yml`
-    :param reasons: a readable description of each difference. Stale package lists set `found`, but are not listed here
+    :param reasons: the work for each difference, worded as in `other_work`. Stale package lists only set `found`
     :param others: the subset of `reasons` that concerns packages, units, users and kernel settings
     :param paths: the paths of the files that differ. `missing` lists the paths among them that do not exist
     :param unloaded: the files that an interrupted run may have written without running their handlers
@@ -120,8 +120,13 @@ class RolePlanner:
     def other_work(self) -> Iterable[str]:
         """Return reasons to run the role that its declared files, packages and units do not show, such as the CIB.
 
-        These are the changes that the role's tasks outside of `converge.yml` would make.
+        These are the changes that the role's tasks outside of `converge.yml` would make. The list of a run's changes
+        shows each reason as it is, such as "update the CIB", unless it begins with "check".
         """
+        return ()
+
+    def effects(self) -> Iterable[str]:
+        """Return what else starts, stops or restarts if the role has work, besides the units in `__ROLE_restarts`."""
         return ()
 
     def refuse_harmful_change(self) -> None:
@@ -161,9 +166,9 @@ def compare(task: Action, declarations: Sequence[Declaration]) -> list[Drift]:
     return [_drift(each, found, bool(task.variable("__cloudvip_assume_drift"))) for each in declarations]
 
 
-def file_differs(path: str) -> str:
+def file_differs(path: str, is_wanted: bool = True) -> str:
     """Return the drift reason for a file that differs from its declaration."""
-    return f"{path} differs"
+    return f"{'write' if is_wanted else 'delete'} {path}"
 
 
 def _drift(wanted: Declaration, found: Mapping[str, Any], is_assumed: bool) -> Drift:
@@ -179,14 +184,14 @@ def _drift(wanted: Declaration, found: Mapping[str, Any], is_assumed: bool) -> D
     is_switching = _is_switching(wanted, found)
     is_out_of_service = wanted.is_out_of_service or _is_switched_off(wanted.switch, found, is_switching)
     others = list(differences({**vars(wanted), "units": () if is_out_of_service else wanted.units}, found))
-    reasons = [*wanted.reasons, *map(file_differs, paths), *others]
+    reasons = [*wanted.reasons, *(file_differs(path, path in files) for path in paths), *others]
     declared = {"files": files, "units": list(wanted.units), "users": list(wanted.users)}
     is_new = recorded.get("declared") != declared
     # A new or changed task has to run once, even on a node whose files are up to date.
     if recorded.get("version") != wanted.version or is_new or is_assumed:
-        reasons.append("this version of the role has not run here")
+        reasons.append("check the node with this version of the role")
     if unloaded := recorded.get("writing", []):
-        reasons.append("a run has broken off")
+        reasons.append("check what an interrupted run has left")
     links = [_WANTS + wanted.switch] if is_switching else []
     return Drift(
         found=bool(reasons) or (found["has_apt"] and has_old_lists(found["lists_age"], wanted.package_lists_age)),

@@ -1,11 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # This plugin util is PRIVATE to the collection.
-"""Describe a run's changes to a cluster for the summary, by comparing the model with the nodes' configuration."""
+"""Describe the changes of a cluster's inventory, by comparing the model with the nodes' configuration."""
 
 from __future__ import annotations
 
-import re
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from ...module_utils._sealed import sealed_checks
@@ -24,7 +23,7 @@ _SWITCHES = {
     "router": "packet forwarding",
     "sync_connections": "sharing of connections",
 }
-# The model's keys whose change the summary only names, because their values may be secret.
+# The model's keys whose change the list only names, because their values may be secret.
 _KEYS = {
     "cloud_settings": "time limit or rate limit of the script",
     "node_ids": "node IDs",
@@ -32,12 +31,11 @@ _KEYS = {
 }
 
 
-def changes(model: Model, nodes: Mapping[str, Data], program: str, drift: Collection[str] = ()) -> list[str]:
-    """Return one summary line for each difference between the model and the nodes' current configuration.
+def changes(model: Model, nodes: Mapping[str, Data], program: str) -> list[str]:
+    """Return one line for each difference between the model and the nodes' current configuration.
 
     :param nodes: the fact ``cloudvip_vnic`` of each node in the run, from before any change
     :param program: the fingerprint of the agent that the run installs
-    :param drift: the nodes' differences from the role `vip_agent`
     """
     renamed = {old: name for name, facts in nodes.items() if (old := _former_name(name, facts, model))}
     built = {name: facts for name, facts in nodes.items() if _is_built(name, facts) or name in renamed.values()}
@@ -63,8 +61,6 @@ def changes(model: Model, nodes: Mapping[str, Data], program: str, drift: Collec
             lines += _settings(model, facts) if site else _vips(model, facts)
             if site.get("program") != program:
                 lines.append("cloudvip updated")
-        files = re.findall(r"(/etc/cloudvip/(?!config.json|checks.json)\S+) differs", " ".join(drift))
-        lines += _listed("file", (), files, "changed")
     for name, facts in nodes.items():
         lines += _listed("interface", (), taken_over(model, name, facts), f"of {name} now configured by cloudvip")
     return [f"{model['cluster']}: {line}" for line in dict.fromkeys(lines)]

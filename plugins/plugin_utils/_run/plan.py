@@ -12,6 +12,8 @@ from .._agent.site import agent_fingerprint, site_changes
 from .._base.action import Action
 from .._base.sealing import unsealed_model
 from .._base.types import Model
+from .._clouds import cloud_of
+from .._inventory.clusters import nodes_of
 from .._inventory.inputs import facts_of
 from .._reports.nodes import vip_unsettled
 from .._reports.statuses import ClusterStatuses
@@ -24,13 +26,13 @@ def plan_run(task: Action) -> dict[str, Any]:
     """Plan the run for all clusters. Call it once, when each node has the result of `survey_node` in `run_survey`.
 
     Return the `roles` to run on each node of a cluster that needs changes, the nodes that take the `short_path`
-    because only VIPs differ, those that are `losing_zones` of firewalld, and the `cluster_changes` for the summary.
-    Absent nodes, and all nodes of a cluster with a failed node, get no roles.
+    because only VIPs differ, those that are `losing_zones` of firewalld, and each cluster's `inventory_changes`
+    and `node_changes`. Absent nodes, and all nodes of a cluster with a failed node, get no roles.
     If no cluster is left, the task counts as skipped.
     """
     short_path: list[str] = []
     losing_zones: list[str] = []
-    work, lines, warnings, seen = {}, [], [], set[str]()
+    work, in_inventory, on_nodes, warnings, seen = {}, {}, {}, [], set[str]()
     for host in task.variables["ansible_play_hosts"]:
         if host in seen:
             continue
@@ -48,15 +50,48 @@ def plan_run(task: Action) -> dict[str, Any]:
         surveys = {node: own["run_survey"] for node, own in nodes.items()}
         if roles := roles_with_work(model, surveys):
             work.update(dict.fromkeys(nodes, roles))
-            drift = [reason for survey in surveys.values() for reason in survey["work"].get("vip_agent", ())]
-            lines += changes(unsealed_model(model, nodes[host]), facts, agent_fingerprint(), drift)
+            in_inventory[model["cluster"]] = changes(unsealed_model(model, nodes[host]), facts, agent_fingerprint())
+            on_nodes[model["cluster"]] = _with_nodes(surveys)
             losing_zones += [node for node, fact in facts.items() if loses_zones(model, node, fact)]
             if only_vips_differ(model, surveys, facts_of(model["nodes"], task.hostvars, {})):
                 short_path += nodes
-    plan = {"roles": work, "short_path": short_path, "losing_zones": losing_zones, "cluster_changes": lines}
+    listed = {"inventory_changes": in_inventory, "node_changes": on_nodes}
+    plan = {"roles": work, "short_path": short_path, "losing_zones": losing_zones, **listed}
     if not seen:
         return {**plan, "skipped": True}
     return {**plan, "warnings": warnings} if warnings else plan
+
+
+def _with_nodes(surveys: Mapping[str, Survey]) -> list[str]:
+    """Return each change once, after the names of the nodes that have it."""
+    nodes: dict[str, list[str]] = {}
+    for node, survey in surveys.items():
+        for line in dict.fromkeys(survey["changes"]):
+            nodes.setdefault(line, []).append(node)
+    return [f"{', '.join(names)}: {line}" for line, names in nodes.items()]
+
+
+def list_changes(task: Action, *, plan: dict[str, Any]) -> dict[str, Any]:
+    """Return the `changes` of all clusters: in the inventory, in the cloud, and on the nodes. Call it once, at the end.
+
+    :param plan: the result of the step `choose`
+    """
+    lines, clusters = [], dict[str, list[str]]()
+    for host in task.variables["ansible_play_hosts_all"]:
+        if not any(host in nodes for nodes in clusters.values()):
+            clusters.setdefault(*nodes_of(host, task.hostvars, task.variables["groups"]))
+    for name, nodes in clusters.items():
+        present = list(task.variable_of(nodes[0], "cloudvip_present_nodes") or nodes)
+        if task.in_play(present) != present:
+            lines.append(f"{name}: the run has failed, so the changes of this cluster are not listed")
+            continue
+        first = task.hostvars[present[0]]
+        role = cloud_of(first["cloudvip_model"]).role
+        in_cloud = dict.fromkeys(first.get(f"{role}_changes", ())) if role else ()
+        with_cli = ", ".join(node for node in present if task.variable_of(node, "oci_cli_changed"))
+        on_nodes = [*plan["node_changes"].get(name, ()), *([f"{with_cli}: set up Oracle's CLI"] if with_cli else [])]
+        lines += [*plan["inventory_changes"].get(name, ()), *(f"{name}: {line}" for line in (*in_cloud, *on_nodes))]
+    return {"changes": lines}
 
 
 def only_vips_differ(model: Model, surveys: Mapping[str, Survey], facts: Mapping[str, Mapping[str, Any]]) -> bool:

@@ -12,6 +12,7 @@ from .._base.types import Model
 from .._reports.status import STATUS
 from .._roles import PLANNERS
 from .._roles.role import Drift, RolePlanner, compare
+from .node_changes import node_changes
 
 # Roles that only prepare a node, and run only if they have drift. The other roles switch to a new configuration
 # together, so they all run if any role has changes.
@@ -27,12 +28,14 @@ class Survey(TypedDict):
     :param outdated: the roles that run only if another role has changes, for example to refresh stale package lists
     :param needs_full_path: whether a role has changes that the short path (for changes of VIPs only) would not apply
     :param answer: the result of `cloudvip status`; empty if the node needs changes anyway
+    :param changes: the node's lines for the list of the run's changes
     """
 
     work: dict[str, list[str]]
     outdated: list[str]
     needs_full_path: bool
     answer: dict[str, Any]
+    changes: list[str]
 
 
 def roles_of(model: Model) -> list[str]:
@@ -45,24 +48,28 @@ def survey_node(task: Action, *, model: Model) -> dict[str, Any]:
     platform = task.gather_platform_facts()
     roles = [PLANNERS[name](task) for name in roles_of(model)]
     _with_role_loaded(roles[-1]).refuse_harmful_change()
-    if not task.variables["ansible_facts"]["cloudvip_vnic"].get("site"):
-        work = {role.name: ["the node is new"] for role in roles}
-        return {**platform, **Survey(work=work, outdated=[], needs_full_path=True, answer={})}
-    drifts = compare(task, [_with_role_loaded(role).declaration(role.final_plan()) for role in roles])
-    found = find_work(zip(roles, drifts, strict=True))
+    declarations = [_with_role_loaded(role).declaration(role.final_plan()) for role in roles]
+    drifts = compare(task, declarations)
+    is_new = not task.variables["ansible_facts"]["cloudvip_vnic"].get("site")
+    found = find_work(zip(roles, drifts, strict=True), is_new)
+    for role, declaration, drift in zip(roles, declarations, drifts, strict=True):
+        if reasons := found["work"].get(role.name):
+            found["changes"] += node_changes(_with_role_loaded(role), declaration, drift, reasons)
     if not found["work"]:
         found["answer"] = task.command(_FRESH_STATUS)
     return {**platform, **found}
 
 
-def find_work(compared: Iterable[tuple[RolePlanner, Drift]]) -> Survey:
-    """Build an already configured node's `Survey` from each role's drift. Leaves `answer` empty."""
-    found = Survey(work={}, outdated=[], needs_full_path=False, answer={})
+def find_work(compared: Iterable[tuple[RolePlanner, Drift]], is_new: bool = False) -> Survey:
+    """Build a node's `Survey` from each role's drift. Leaves `answer` and `changes` empty."""
+    found = Survey(work={}, outdated=[], needs_full_path=False, answer={}, changes=[])
     for role, drift in compared:
-        reasons = drift["reasons"]
-        # `other_work` may have to call the node, so skip it if the role needs the full path anyway.
-        if set(reasons).issubset(role.short_path_reasons):
-            reasons = [*reasons, *_with_role_loaded(role).other_work()]
+        # A node without a configuration needs every role in full.
+        reasons = [
+            *drift["reasons"],
+            *_with_role_loaded(role).other_work(),
+            *(["check the new node"] if is_new else []),
+        ]
         if reasons:
             found["work"][role.name] = reasons
         elif drift["found"]:

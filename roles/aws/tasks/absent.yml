@@ -21,7 +21,8 @@
     msg: "{{ __aws_result.messages }}"
   when: inventory_hostname == __aws_first_node and __aws_result.messages | length > 0
 
-- name: Absent | Store the security rules of the nodes' interfaces for the verdict
+- name: Absent | Store the security rules for the verdict, and the run's changes in the cloud
   ansible.builtin.set_fact:
     aws_examined: "{{ __aws_result.examined }}"
+    aws_changes: "{{ __aws_result.applied }}"
   when: inventory_hostname == __aws_first_node

@@ -34,6 +34,10 @@ __firewall_policies:
   cloudvip-bans: "{{ lookup('cloudvip.ha.template', 'cloudvip-bans.xml.j2') }}"
   cloudvip-ports: "{{ lookup('cloudvip.ha.template', 'cloudvip-ports.xml.j2') }}"
 
+# The running units that the role reloads or restarts if one of these files changes, for the list of a run's changes.
+__firewall_restarts:
+  - {files: "{{ __firewall_ufw_files }}", restart: "{{ __firewall_ufw_units }}"}
+
 # The state that drift detection compares with the node: see Declaration in plugins/plugin_utils/_roles/role.py.
 __firewall_declared:
   packages: "{{ __firewall_packages }}"

@@ -45,6 +45,10 @@ __node_units: "{{ [__node_time_service_by_platform | cloudvip.ha.for_platform(an
 __node_present_nodes: "{{ node_nodes | reject('in', node_absent_nodes) | list }}"
 __node_first_node: "{{ __node_present_nodes | first }}"
 
+# The running units that the role reloads or restarts if one of these files changes, for the list of a run's changes.
+__node_restarts:
+  - {files: [dest: *ocid_file], restart: [ocid.service]}
+
 # The state that drift detection compares with the node: see Declaration in plugins/plugin_utils/_roles/role.py.
 __node_declared:
   packages: "{{ __node_packages }}"

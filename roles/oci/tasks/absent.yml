@@ -20,7 +20,8 @@
     msg: "{{ __oci_result.messages }}"
   when: __oci_result.messages | default([]) | length > 0
 
-- name: Absent | Store the security rules of the nodes' interfaces for the verdict
+- name: Absent | Store the security rules for the verdict, and the run's changes in the cloud
   ansible.builtin.set_fact:
     oci_examined: "{{ __oci_result.examined }}"
+    oci_changes: "{{ __oci_new_pods.changes | default([]) + __oci_result.applied }}"
   when: inventory_hostname == __oci_present_nodes | first

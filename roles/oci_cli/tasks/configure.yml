@@ -20,3 +20,7 @@
         dest: "{{ __oci_cli_rc_file }}"
         mode: "0600"
   register: __oci_cli_configured
+
+- name: Configure | Store whether the CLI has changed, for the list of the run's changes
+  ansible.builtin.set_fact:
+    oci_cli_changed: "{{ __oci_cli_planned.outdated or __oci_cli_configured is changed or __oci_cli_installed | default({}) is changed }}"

@@ -20,7 +20,8 @@
     msg: "{{ __openstack_result.messages }}"
   when: __openstack_result.messages | default([]) | length > 0
 
-- name: Absent | Store the security rules of the nodes' interfaces for the verdict
+- name: Absent | Store the security rules for the verdict, and the run's changes in the cloud
   ansible.builtin.set_fact:
     openstack_examined: "{{ __openstack_result.examined }}"
+    openstack_changes: "{{ __openstack_result.applied }}"
   when: __openstack_result is not skipped

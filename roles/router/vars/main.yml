@@ -20,6 +20,10 @@ __router_files: "{{ __router_unit_files + __router_plan.files }}"
 __router_units: "{{ ['cloudvip-router.service'] + (__router_plan.units + ['cloudvip-sync.service'] if __router_syncs_connections else []) }}"
 __router_old_units: "{{ __router_plan.old_units + (['cloudvip-sync.service'] if __router_plan.old_units and not __router_syncs_connections else []) }}"
 
+# The running units that the role reloads or restarts if one of these files changes, for the list of a run's changes.
+__router_restarts:
+  - {files: "{{ __router_files }}", restart: "{{ __router_units }}"}
+
 # The state that drift detection compares with the node: see Declaration in plugins/plugin_utils/_roles/role.py.
 __router_declared:
   packages: "{{ __router_packages }}"

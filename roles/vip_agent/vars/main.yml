@@ -109,6 +109,16 @@ __vip_agent_python_by_platform:
 # The cluster's nodes in this play that are not listed as absent, including failed nodes.
 __vip_agent_present_nodes: "{{ vip_agent_model.nodes | reject('in', vip_agent_absent_nodes) | select('in', ansible_play_hosts_all) | list }}"
 
+# The running units that the role reloads or restarts if one of these files changes, for the list of a run's changes.
+__vip_agent_restarts:
+  - files: "{{ [{'dest': __vip_agent_program.path}] + __vip_agent_entry_points + __vip_agent_system_files + __vip_agent_plan.cloud_files }}"
+    reload: [cloudvip-vrrp.service]
+    restart: [cloudvip-elector.service, cloudvip-health.service, cloudvip-router.service, cloudvip-sync.service]
+  - {files: "{{ __vip_agent_notify_files }}", restart: [cloudvip-notify.service]}
+  - files: "{{ __vip_agent_network_files }}"
+    reload: [NetworkManager.service]
+    restart: "{{ ['systemd-networkd.service'] if __vip_agent_plan.has_own_engine else [] }}"
+
 # The state that drift detection compares with the node: see Declaration in plugins/plugin_utils/_roles/role.py.
 __vip_agent_declared:
   program: "{{ __vip_agent_program }}"

@@ -181,17 +181,16 @@ class Site:
         """Run the cloud steps of site.yml and vips.yml."""
         if not check:
             self.cloud.prepare(self)
-        model, changes = self.model(), []
+        model = self.model()
         done = self.step("plan", model, check=check)
         for step in ("main", "routes", "references", "absent"):
             done = self.step(step, model, done, check)
-            changes += done.get("cloud_changes", [])
             if step == "main" and not check:
                 model = done["completed_model"]
                 self.cloud.memory.update(dict.fromkeys(self.nodes.values(), model["members"]))
             if step == "routes" and claims and not check:
                 self.cloud.claim(model, next(iter(self.nodes)))
-        return Outcome(changes, "\n".join(done["messages"]))
+        return Outcome(done["applied"], "\n".join(done["messages"]))
 
     def lacks(self):
         """Return the defects that status.yml finds in the cloud."""

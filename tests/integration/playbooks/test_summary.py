@@ -4,12 +4,16 @@
 from __future__ import annotations
 
 import json
+import subprocess
+import sys
 from pathlib import Path
 
 import pytest
+import yaml
 
 from tests.integration.playbooks.test_inventory import last_lines
-from tests.integration.playing import play
+from tests.integration.playing import Inventory, Playbook, play, script
+from tests.unit.interpreter import ENVIRONMENT, ROOT
 from tests.unit.plugins.plugin_utils._run.test_changes import MODEL
 
 pytestmark = pytest.mark.ansible
@@ -34,26 +38,81 @@ def change(name: str, **more: object) -> dict[str, object]:
     return {"name": name, "ansible.builtin.set_fact": {"done": True}, "changed_when": True, **more}
 
 
-@pytest.mark.parametrize("fails", [False, True])
-def test_the_summary_lists_changed_settings_after_a_success_and_changed_tasks_after_a_failure(
-    tmp_path: Path, fails: bool
-) -> None:
-    survey = {"work": {"node": ["the node is new"]}, "outdated": [], "needs_full_path": True}
+SITE = yaml.safe_load((ROOT / "playbooks/site.yml").read_text())
+LISTED = [
+    "web: new cluster of a, b with the engine pacemaker",
+    "web: VIP 192.0.2.50 added",
+    "web: cloud: add the private IP 192.0.2.50",
+    "web: a, b: write /etc/both",
+    "web: b: restart b.service",
+]
+
+
+def site(*more: dict[str, object], broken: str = "") -> tuple[Playbook, Inventory]:
+    """Return the last play of site.yml after stand-ins for the others, and the clusters `web` and the idle `shop`."""
+    own = "{{ ['write /etc/both'] + (['restart b.service'] if inventory_hostname == 'b' else []) }}"
+    survey = {"work": {"node": ["why"]}, "outdated": [], "needs_full_path": True, "changes": own}
+    web = {
+        "cloudvip_model": {**MODEL, "cloud": "oci", "checks": []},
+        "run_survey": survey,
+        "oci_changes": ["cloud: add the private IP 192.0.2.50"],
+    }
+    groups = {"web": (["a", "b"], web), "shop": (["c"], {"cloudvip_model": {"cloud": "none"}})}
+    children = {
+        name: {"hosts": dict.fromkeys(nodes), "vars": {**variables, "cloudvip_present_nodes": nodes}}
+        for name, (nodes, variables) in groups.items()
+    }
+    choose = {"cloudvip.ha.run_plan": {"step": "choose"}, "register": "chosen", "run_once": True}
     tasks = [
-        {"set_fact": {"cloudvip_model": {**MODEL, "nodes": ["a"], "fencing": "oci"}, "run_survey": survey}},
-        {"set_fact": {"cloudvip_present_nodes": ["a"]}},
-        {"cloudvip.ha.run_plan": {"step": "choose"}},
+        {"set_fact": {"run_plan": "{{ hostvars.a.chosen }}"}},
         change("Guard | Restart the guard", delegate_to="b", run_once=True),
+        {**fail("The failure"), "when": f"inventory_hostname == '{broken}'"},
         {"ansible.builtin.debug": {"msg": "The result"}, "run_once": True},
-        {**fail("The failure"), "when": fails},
     ]
-    plays = [{"hosts": "a", "gather_facts": False, "tasks": tasks}]
+    plays = [
+        {"hosts": "web", "gather_facts": False, "tasks": [choose]},
+        {"name": SITE[2]["name"], "hosts": "all", "gather_facts": False, "tasks": tasks},
+        SITE[-1],
+        {"hosts": "all", "gather_facts": False, "tasks": list(more)},
+    ]
+    return plays, {"cloudvip": {"children": children}}
 
-    said = last_lines(play(tmp_path, plays, {"all": {"hosts": {"a": {}, "b": {}}}}))
 
-    assert said.count("web: fencing switched on") == (0 if fails else 1)
-    assert ("  Restart the guard (b)" in said) is fails
-    assert said.strip().endswith("The failure" if fails else "The result")
+def test_the_summary_repeats_the_list_of_changes_and_adds_the_changed_tasks_of_other_plays(tmp_path: Path) -> None:
+    said = last_lines(play(tmp_path, *site(change("Deploy the shop", run_once=True))))
+
+    assert said.strip() == "\n  ".join(["Changed:", *LISTED, "Deploy the shop (a)"]) + "\n\nThe result"
+
+
+def test_after_a_failure_the_list_names_the_failed_cluster_and_the_summary_has_all_changed_tasks(
+    tmp_path: Path,
+) -> None:
+    said = last_lines(play(tmp_path, *site(broken="b")))
+
+    assert said.strip().splitlines()[:3] == [
+        "Changed:",
+        "  web: the run has failed, so the changes of this cluster are not listed",
+        "  Restart the guard (b)",
+    ]
+    assert said.strip().endswith("The failure")
+
+
+def test_with_ansibles_own_output_the_list_is_a_task_a_fact_of_every_node_and_in_the_statistics(tmp_path: Path) -> None:
+    mine = {"name": "Mine", "assert": {"that": f"cloudvip_changes == {LISTED}", "quiet": True}}
+    settings = {**ENVIRONMENT, "ANSIBLE_STDOUT_CALLBACK": "default", "ANSIBLE_SHOW_CUSTOM_STATS": "1"}
+
+    # The interpreter of `play` has read Ansible's settings already.
+    output = subprocess.check_output([sys.executable], input=script(tmp_path, *site(mine)), env=settings, text=True)
+
+    block = output.partition("TASK [Show what the run has changed]")[2].partition(" => ")[2]
+    for text in (block, output.partition("RUN: ")[2]):
+        assert json.JSONDecoder().raw_decode(text)[0] == {"cloudvip_changes": LISTED}
+
+
+def test_the_plays_of_site_yml_are_numbered() -> None:
+    assert [each["name"].split(" | ")[0] for each in SITE] == [
+        f"Cloudvip {n + 1}/{len(SITE)}" for n in range(len(SITE))
+    ]
 
 
 def test_the_summary_strips_the_file_prefix_from_a_tasks_name(tmp_path: Path) -> None:
@@ -62,22 +121,17 @@ def test_the_summary_strips_the_file_prefix_from_a_tasks_name(tmp_path: Path) ->
     assert "\n  Bring them up (a)" in last_lines(play(tmp_path, plays, "a,"))
 
 
-def test_the_summary_truncates_a_long_list_of_cloud_changes_and_counts_tag_changes_last(tmp_path: Path) -> None:
-    tags = [f"cloud: change the tags of port {number}" for number in range(30)]
+def test_the_summary_truncates_a_long_list_of_cloud_changes(tmp_path: Path) -> None:
     routes = [f"cloud: add the route {number}" for number in range(23)]
-    result = {"changed": True, "cloud_changes": [*tags, *routes], "minor_cloud_changes": tags}
+    result = {"changed": True, "cloud_changes": routes}
     (tmp_path / "library").mkdir()
     (tmp_path / "library/cloud").write_text(f"#!/bin/sh\n# WANT_JSON\necho '{json.dumps(result)}'\n")
     plays = [{"hosts": "a", "gather_facts": False, "connection": "local", "tasks": [{"cloud": {}}]}]
 
     above, _, said = play(tmp_path, plays, "a,").output.partition("PLAY RECAP")
 
-    assert said.strip().splitlines()[-3:] == [
-        "  cloud: add the route 14",
-        '  and 8 more changes in the cloud, listed above with "cloud:"',
-        '  cloud: 30 changes of names and tags, listed above with "cloud:"',
-    ]
-    assert [line for line in (*tags, *routes) if f"  {line}\n" not in above] == []
+    assert said.strip().splitlines()[-2:] == ["  cloud: add the route 14 (a)", "  and 8 more changes, listed above"]
+    assert [line for line in routes if f"  {line}\n" not in above] == []
 
 
 def test_a_diff_that_several_hosts_share_is_shown_once(tmp_path: Path) -> None:

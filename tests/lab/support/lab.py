@@ -51,6 +51,12 @@ class Play:
         return {m[1]: int(m[3]) for m in _RECAP.finditer(self.output)}
 
     @property
+    def listed(self) -> list[str]:
+        """The list of changes, from the summary of the collection's callback."""
+        found = re.search(r"^(?:Changed|Would change):\n((?:  .*\n)+)", self.output, re.MULTILINE)
+        return [line.strip() for line in found[1].splitlines()] if found else []
+
+    @property
     def failure(self) -> str:
         """The output of the first failed tasks and of the run's end. Other nodes may print pages after a failure."""
         failed = [

@@ -130,11 +130,11 @@ class PacemakerCluster:
         needs_qdevice = bool(self._model.get("quorum_device")) or state["services"]["corosync-qdevice"]["enabled"]
         is_suspended = bool(self._model.get("quorum_device")) and votes.has_suspended_device(state)
         reasons = {
-            "the node is no member": node not in self._membership["members"],
-            "corosync gets a new key": bool(self._new_key),
-            "corosync has not read its file": missed_reload,
-            "the cluster has or had a quorum device": needs_qdevice,
-            "keepalived is in charge": state["services"]["cloudvip-vrrp"]["installed"],
+            "join the corosync cluster": node not in self._membership["members"],
+            "change the key of corosync": bool(self._new_key),
+            "check that corosync has read its file": missed_reload,
+            "check the quorum device": needs_qdevice,
+            "stop and disable keepalived.service": state["services"]["cloudvip-vrrp"]["installed"],
         }
         return {
             "missed_reload": missed_reload and not is_postponed,

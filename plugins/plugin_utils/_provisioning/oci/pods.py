@@ -17,7 +17,7 @@ from .inputs import OciInputs
 
 
 def plan_pods(given: OciInputs, cloud: Preview) -> Result:
-    """Return the addresses to reserve and the VNICs to attach for the PODs for which a node has no VNIC."""
+    """Return the addresses to reserve and the VNICs to attach for PODs that lack a VNIC, and these `changes`."""
     pods = [pod.raw for pod in _new_pods(given.pods, given.cluster, given.vnics, given.generated_pods)]
     wanted = oci_new_addresses(pods, given.cluster, given.vnics)
     planned = (
@@ -31,7 +31,16 @@ def plan_pods(given: OciInputs, cloud: Preview) -> Result:
         # Do not rename an existing private IP here: only the cluster's plan knows whether the user created it.
         "private_ips": [{**each, "display_name": None} if planned[each["address"]]["id"] else each for each in wanted],
         "attachments": attachments,
+        "changes": [
+            *(f"cloud: add the private IP {address}" for address, found in planned.items() if not found["id"]),
+            *vnic_changes(attachments),
+        ],
     }
+
+
+def vnic_changes(attachments: Iterable[Mapping[str, Any]]) -> list[str]:
+    """Return a line for each VNIC to attach."""
+    return [f"cloud: add a VNIC for {each['label']}" for each in attachments]
 
 
 def oci_new_vnics(pods: object, cluster: str, vnics: Mapping[str, Mapping[str, Any]]) -> list[dict[str, Any]]:

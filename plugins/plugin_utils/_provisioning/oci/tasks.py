@@ -12,7 +12,7 @@ from ..client import CloudClient, node_facts
 from ..preview import Result, succeeded
 from .identity import plan_administrator, plan_permissions
 from .inputs import OciInputs
-from .pods import plan_pods
+from .pods import plan_pods, vnic_changes
 
 
 def plan_oci_pods(
@@ -47,7 +47,7 @@ def attach_oci_vnics(
     vnic_ids: dict[str, list[str]] = {}
     for vnic in succeeded(last)["vnics"].values():
         vnic_ids.setdefault(vnic["instance_id"], []).append(vnic["vnic_id"])
-    changes = [f"cloud: add a VNIC for {each['label']}" for each in attachments]
+    changes = vnic_changes(attachments)
     # The last attempt reports no change if it only waited for an attachment that an earlier attempt began.
     return {**last, "changed": last["changed"] or bool(earlier), "vnic_ids": vnic_ids, "cloud_changes": changes}
 

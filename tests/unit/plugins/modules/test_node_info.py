@@ -83,3 +83,13 @@ def test_units_have_no_state_if_systemd_does_not_answer(tmp_path: Path, run: Run
     program(tmp_path / "systemctl", "ActiveState=inactive", 1)
 
     assert run(node_info.main, units=["corosync.service"])["states"] == {}
+
+
+def test_only_the_text_of_a_file_that_every_user_may_read_is_returned(tmp_path: Path) -> None:
+    for name, mode in (("public", 0o644), ("private", 0o640)):
+        (tmp_path / name).write_bytes(b"caf\xe9")
+        (tmp_path / name).chmod(mode)
+
+    texts = node_info.public_texts([str(tmp_path / name) for name in ("public", "private", "missing")])
+
+    assert texts == {str(tmp_path / "public"): "caf\ufffd"}

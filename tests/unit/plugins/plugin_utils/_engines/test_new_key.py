@@ -36,7 +36,7 @@ def test_a_new_key_file_on_one_member_starts_the_rotation_on_all_members(new_key
     members = member(), member(new_key=new_key), member(sees="")
 
     assert steps(*members) == (new_key and {"source": "n2", "reloading": ["n2"], "is_final": True})
-    assert ("corosync gets a new key" in cluster(*members).work_on("n1", "")["reasons"]) is bool(new_key)
+    assert ("change the key of corosync" in cluster(*members).work_on("n1", "")["reasons"]) is bool(new_key)
 
 
 def test_an_interrupted_corosync_key_rotation_is_resumed_by_reloading_one_node_in_each_partition():

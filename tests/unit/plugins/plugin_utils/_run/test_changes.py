@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The summary of changes at the end of a run."""
+"""The changes of the inventory in the list at the end of a run."""
 
 from __future__ import annotations
 
@@ -29,14 +29,12 @@ MODEL: dict[str, Any] = {
 BUILT = {"site": site(MODEL, "a"), "vips": ["192.0.2.50"], "health_checks": {"checks": MODEL["checks"]}}
 
 
-def test_the_summary_lists_changes_to_the_custom_cloud_script_its_secrets_and_its_timeout() -> None:
-    drift = [f"/etc/cloudvip/{name} differs" for name in ("config.json", "command", "command-secrets.json")]
+def test_the_summary_lists_a_changed_timeout_of_the_custom_cloud_script() -> None:
     model = {**MODEL, "groups": vips(50, 51), "cloud_settings": {"timeout": 9}}
 
-    assert changes(model, {"a": BUILT}, agent_fingerprint(), drift) == [
+    assert changes(model, {"a": BUILT}, agent_fingerprint()) == [
         "web: time limit or rate limit of the script changed",
         "web: VIP 192.0.2.51 added",
-        "web: files /etc/cloudvip/command, /etc/cloudvip/command-secrets.json changed",
     ]
 
 

@@ -49,7 +49,7 @@ def test_a_cluster_gets_no_roles_if_a_node_has_failed_unless_that_node_is_listed
     monkeypatch.setattr(f"{plan_run.__module__}.changes", lambda *_: [])
     monkeypatch.setattr(f"{plan_run.__module__}.reboot_warnings", lambda *_: [])
     monkeypatch.setattr(f"{plan_run.__module__}.loses_zones", lambda *_: False)
-    survey = {**surveyed(work=ALL), "needs_full_path": True}
+    survey = {**surveyed(work=ALL), "needs_full_path": True, "changes": []}
     task = action(monkeypatch, None)
     task.variables["ansible_play_hosts"] = ["n1", "m1", "m2"]
     task.variables["hostvars"] = {
@@ -61,7 +61,7 @@ def test_a_cluster_gets_no_roles_if_a_node_has_failed_unless_that_node_is_listed
     assert list(plan_run(task)["roles"]) == [*planned, "m1", "m2"]
 
 
-CONFIG = "/etc/cloudvip/config.json differs"
+CONFIG = "write /etc/cloudvip/config.json"
 RUNNING = {**MODEL, "groups": [], "router": False, "checks": [], "addresses": {}, "fencing": "oci"}
 
 
@@ -76,7 +76,7 @@ def survey(drift=None, other=None, old_lists=False):
     return find_work(compared)
 
 
-NEW_VIP = {"drift": {"vip_agent": [CONFIG]}, "other": {"pacemaker": ["the CIB differs"]}}
+NEW_VIP = {"drift": {"vip_agent": [CONFIG]}, "other": {"pacemaker": ["update the CIB"]}}
 
 
 @pytest.mark.parametrize(
@@ -86,12 +86,12 @@ NEW_VIP = {"drift": {"vip_agent": [CONFIG]}, "other": {"pacemaker": ["the CIB di
         ({}, {}, True),
         ({**NEW_VIP, "old_lists": True}, {}, True),
         (NEW_VIP, {"fencing": "none"}, False),
-        ({"drift": {"vip_agent": [CONFIG, "/usr/sbin/cloudvip differs"]}}, {}, False),
-        ({"drift": {"vip_agent": [CONFIG, "a run has broken off"]}}, {}, False),
-        ({"drift": {"vip_agent": [CONFIG], "node": ["the kernel has other settings"]}}, {}, False),
-        ({**NEW_VIP, "other": {"vip_agent": ["no VIP needs one of the interfaces"]}}, {}, False),
-        ({**NEW_VIP, "other": {"firewall": ["the firewall has other rules"]}}, {}, False),
-        ({**NEW_VIP, "other": {"pacemaker": ["the CIB could not be compared"]}}, {}, False),
+        ({"drift": {"vip_agent": [CONFIG, "write /usr/sbin/cloudvip"]}}, {}, False),
+        ({"drift": {"vip_agent": [CONFIG, "check what an interrupted run has left"]}}, {}, False),
+        ({"drift": {"vip_agent": [CONFIG], "node": ["apply the kernel settings"]}}, {}, False),
+        ({**NEW_VIP, "other": {"vip_agent": ["give back the interfaces that no VIP needs"]}}, {}, False),
+        ({**NEW_VIP, "other": {"firewall": ["update the firewall's rules"]}}, {}, False),
+        ({**NEW_VIP, "other": {"pacemaker": ["lock the password of pcs"]}}, {}, False),
     ],
 )
 def test_a_run_takes_the_vips_only_shortcut_only_if_nothing_else_differs_on_any_node(second_node, settings, is_short):
@@ -105,3 +105,9 @@ def test_an_unhealthy_cluster_without_config_drift_gets_a_full_run_and_not_the_v
     facts = {name: {"site": site(RUNNING, name)} for name in RUNNING["nodes"]}
 
     assert not only_vips_differ(RUNNING, {"n1": survey(), "n2": survey()}, facts)
+
+
+def test_the_survey_finds_a_roles_other_work_also_if_its_files_differ():
+    found = survey({"pacemaker": ["write /etc/corosync/corosync.conf"]}, {"pacemaker": ["update the CIB"]})
+
+    assert found["work"] == {"pacemaker": ["write /etc/corosync/corosync.conf", "update the CIB"]}
