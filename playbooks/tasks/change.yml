@@ -20,20 +20,9 @@
     tasks_from: "{{ 'config' if inventory_hostname in run_plan.short_path else 'main' }}"
     rolespec_validate: false
 
-- name: Open the firewall for the interfaces that NetworkManager has just released from their zone
-  ansible.builtin.include_role:
-    name: cloudvip.ha.firewall
-    rolespec_validate: false
-  when: inventory_hostname in run_plan.losing_zones
-
-- name: Set up a router's routes, SNAT, isolation and connection synchronization
-  ansible.builtin.include_role:
-    name: cloudvip.ha.router
-    rolespec_validate: false
-  when: cloudvip_model.routing is defined
-
-- name: Run the pending handlers
-  ansible.builtin.meta: flush_handlers
+- name: Adapt the firewall and a router to the agent's new configuration
+  ansible.builtin.include_tasks: after_agent.yml
+  when: inventory_hostname not in run_plan.short_path or inventory_hostname in run_plan.losing_zones or cloudvip_model.routing is defined
 
 - name: Renew the lock
   ansible.builtin.import_tasks: lock.yml

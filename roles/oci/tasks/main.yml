@@ -40,9 +40,10 @@
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
 
 - name: Show the permissions that an administrator has to grant
-  ansible.builtin.import_tasks: administrator.yml
+  ansible.builtin.include_tasks: administrator.yml
   vars:
     __oci_wanted_model: "{{ oci_model }}"
+  when: __oci_result.found.for_administrator is defined
 
 - name: Store the private IPs, and the model with the cloud's IDs
   ansible.builtin.set_fact:

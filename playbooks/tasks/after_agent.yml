@@ -1,0 +1,15 @@
+---
+- name: Open the firewall for the interfaces that NetworkManager has just released from their zone
+  ansible.builtin.include_role:
+    name: cloudvip.ha.firewall
+    rolespec_validate: false
+  when: inventory_hostname in run_plan.losing_zones
+
+- name: Set up a router's routes, SNAT, isolation and connection synchronization
+  ansible.builtin.include_role:
+    name: cloudvip.ha.router
+    rolespec_validate: false
+  when: cloudvip_model.routing is defined
+
+- name: Run the pending handlers
+  ansible.builtin.meta: flush_handlers
