@@ -10,7 +10,7 @@ from typing import Any, Callable, Dict, Iterable, Mapping, Optional, Sequence, T
 from cloudvip import VERSION
 from cloudvip.base import crash, process
 from cloudvip.base.clock import StallGuard
-from cloudvip.base.config import ConfigError, EngineKnows, is_group_name
+from cloudvip.base.config import Config, ConfigError, EngineKnows, is_group_name
 from cloudvip.base.fitness import Fitness
 from cloudvip.base.model import Operation, Outcome, Result
 from cloudvip.base.state import AUDITED, FAILURES, MONITORED, State
@@ -130,7 +130,10 @@ def _alternated(state: State, name: str, action: str, interval: str, code: int) 
 
 def _start(mover: Mover, group: str, environment: Mapping[str, str]) -> Result:
     seconds = _seconds(environment, 60)
-    crash.start_thread(partial(_load_driver, mover))
+    # Read the configuration first, which imports `clouds`: threads that import a package and its module can deadlock.
+    config = mover.readable_config()
+    if config:
+        crash.start_thread(partial(_load_driver, mover, config))
     # Even without quorum, Pacemaker restarts a running resource, or moves it within its part of the cluster.
     if mover.is_frozen():
         return Result(Outcome.FAILED, "the cluster has no quorum, so other nodes may serve the group")
@@ -165,10 +168,10 @@ def _start(mover: Mover, group: str, environment: Mapping[str, str]) -> Result:
     return mover.claim(group, seconds, _unreachable_nodes, engine_knows=engine_knows, patience=patience)
 
 
-def _load_driver(mover: Mover) -> None:
+def _load_driver(mover: Mover, config: Config) -> None:
     """Import the cloud's driver while the quorum and the checks are awaited. The claim reports any error."""
     with contextlib.suppress(ConfigError, OSError):
-        mover.cloud(mover.config())
+        mover.cloud(config)
 
 
 def _is_frozen(mover: Mover) -> bool:
