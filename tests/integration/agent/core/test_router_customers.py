@@ -6,6 +6,7 @@ import json
 import random
 import select
 import socket
+from concurrent.futures import ThreadPoolExecutor
 from ipaddress import IPv4Address, IPv4Network
 from itertools import count
 from typing import NamedTuple
@@ -272,6 +273,25 @@ def test_a_removed_customer_loses_its_route_before_its_filter_and_leaves_nothing
 
     assert changes[:2] == ["ip route delete 100.64.2.0/24 via 10.0.2.1 dev side2", "nft replace table inet cloudvip"]
     assert sorted(traffic.site.sh("router", "nft list ruleset").splitlines()) == before
+
+
+def test_adding_and_removing_customers_costs_another_no_packet_and_keeps_its_port_closed(traffic):
+    network = customer(1, inbound=[permit("udp", "53")])
+    traffic.configure({1: [network]}, snat=True, isolated=True)
+    near, far = traffic.open("udp", vendor(), host(1, network, 10), 53)
+    stranger, closed = traffic.socket("hosts0", "udp", vendor().address), traffic.socket("hosts1", "udp", port=54)
+
+    def change():
+        for more in ([customer(2, outbound=[])], []) * 2:
+            traffic.site.configure({1: [network], 2: more}, snat=True, isolated=True)
+
+    with ThreadPoolExecutor() as pool:
+        changes = pool.submit(change)
+        while not changes.done():
+            stranger.sendto(b".", ("100.64.1.10", 54))
+            assert (traffic.carries(near, far), traffic.carries(far, near)) == (True, True)
+        changes.result()
+    assert not traffic.arrives(closed, is_expected=False)
 
 
 def test_a_packet_that_belongs_to_no_connection_does_not_reach_a_filtered_customer(traffic):
