@@ -19,6 +19,7 @@ from bench import (
     aws,
     certainty,
     clusters,
+    customers,
     decision,
     failover,
     idle,
@@ -43,6 +44,7 @@ class Part(enum.StrEnum):
     FAILOVER = "failover"
     MOVES = "moves"
     ROUTERS = "routers"
+    CUSTOMERS = "customers"
     SERVICES = "services"
     IDLE = "idle"
     LOAD = "load"
@@ -67,6 +69,7 @@ class Results:
     failovers: list[failover.Failovers] = field(default_factory=list)
     moves: list[Measure] = field(default_factory=list)
     routers: list[Measure] = field(default_factory=list)
+    customers: list[Measure] = field(default_factory=list)
     services: list[Measure] = field(default_factory=list)
     idle: list[Measure] = field(default_factory=list)
     load: list[Measure] = field(default_factory=list)
@@ -169,6 +172,8 @@ def main(
             results.moves = step("planned moves", lambda: moves.moves(runs))
         if only in (None, Part.ROUTERS):
             results.routers = step("routers", lambda: routers.routers(runs))
+        if only in (None, Part.CUSTOMERS):
+            results.customers = step("customers", lambda: customers.customers(repetitions, runs))
         if only in (None, Part.SERVICES):
             results.services = step("misbehaving services", lambda: list(services.services(runs)))
         if only in (None, Part.IDLE):
@@ -192,6 +197,7 @@ def main(
     outages = failover.measures(results.failovers) if results.failovers else []
     others = [results.moves, results.routers, results.services, results.aws, results.plain, results.certainty]
     others += [results.provisioning, results.decision, results.idle, results.load, results.clusters]
+    others += [results.customers]
     found = [measure for part in (results.mover, outages, *others) for measure in part]
     data = report.to_json(found, results.curve, results.failovers, repetitions, results.versions)
     output.write_text(json.dumps(data, indent=2) + "\n", encoding="utf-8")

@@ -9,7 +9,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Literal
 
-Unit = Literal["s", "ms", "MB", "kB", "%", "calls/min", "/min", "/h", "packages", "clusters"]
+Unit = Literal["s", "ms", "µs", "MB", "kB", "%", "calls/min", "/min", "/h", "packages", "clusters"]
 
 
 @dataclass(frozen=True)
