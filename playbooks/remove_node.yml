@@ -73,7 +73,7 @@
         # site.yml releases the lock, also on the removed node.
         lock_nodes: "{{ cloudvip_nodes }}"
         # Clear the status left by an earlier playbook of the same command: the last play uses it to detect that site.yml got to its end.
-        verdict_status: {}
+        __verdict_status: {}
 
     # An unreachable node cannot be uninstalled, and site.yml runs the remaining checks itself.
     - name: Skip to site.yml if the leaving node is unreachable
@@ -186,5 +186,5 @@
     - name: Show the summary of the removal, and the remaining manual steps
       ansible.builtin.debug:
         msg: "{{ remove_plan.summary }}"
-      when: hostvars[remove_plan.remaining | first].verdict_status | length > 0
+      when: hostvars[remove_plan.remaining | first]['__verdict_status'] | length > 0
       run_once: true

@@ -72,18 +72,18 @@
       cloudvip.ha.run_plan:
         step: survey
         model: "{{ cloudvip_model }}"
-      register: run_survey
+      register: __run_survey
       when: __cloudvip_all_nodes_in_play
 
     - name: Choose the roles to run for each cluster that has no failed node
       cloudvip.ha.run_plan:
         step: choose
-      register: run_plan
+      register: __run_plan
       run_once: true
 
     - name: Skip clusters that have no role to run
       ansible.builtin.meta: end_host
-      when: inventory_hostname not in run_plan.roles
+      when: inventory_hostname not in __run_plan.roles
 
     - name: Apply the new configuration, verify it, and clean up the old one
       ansible.builtin.include_tasks: tasks/change.yml
@@ -115,7 +115,7 @@
 
     - name: Store the cloud's security rules for the status report
       ansible.builtin.set_fact:
-        verdict_cloud: "{{ lookup('ansible.builtin.vars', __cloudvip_cloud.role ~ '_examined', default={}) }}"
+        __verdict_cloud: "{{ lookup('ansible.builtin.vars', __cloudvip_cloud.role ~ '_examined', default={}) }}"
       when: __cloudvip_cloud.role is truthy
 
     - name: Unlock the cluster
@@ -176,17 +176,17 @@
     - name: Collect the changes in the inventory, in the cloud and on the nodes
       cloudvip.ha.run_plan:
         step: list_changes
-        plan: "{{ run_plan }}"
-      register: run_listed
+        plan: "{{ __run_plan }}"
+      register: __run_listed
 
     - name: Store the list as a fact of each node
       ansible.builtin.set_fact:
-        cloudvip_changes: "{{ run_listed.changes }}"
+        cloudvip_changes: "{{ __run_listed.changes }}"
 
     - name: Store the list in the run's statistics, for AWX and for programs
       ansible.builtin.set_stats:
         data:
-          cloudvip_changes: "{{ run_listed.changes }}"
+          cloudvip_changes: "{{ __run_listed.changes }}"
 
     - name: Show what {{ 'a run would change' if ansible_check_mode else 'the run has changed' }}
       ansible.builtin.debug:

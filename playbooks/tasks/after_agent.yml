@@ -3,7 +3,7 @@
   ansible.builtin.include_role:
     name: cloudvip.ha.firewall
     rolespec_validate: false
-  when: inventory_hostname in run_plan.losing_zones
+  when: inventory_hostname in __run_plan.losing_zones
 
 - name: Set up a router's routes, SNAT, isolation and connection synchronization
   ansible.builtin.include_role:

@@ -7,7 +7,7 @@
     name: cloudvip.ha.firewall
     tasks_from: close
     rolespec_validate: false
-  when: "'firewall' in run_plan.roles[inventory_hostname]"
+  when: "'firewall' in __run_plan.roles[inventory_hostname]"
 
 - name: Remove the kernel settings that only the old configuration needed
   ansible.builtin.import_role:

@@ -3,7 +3,7 @@
   cloudvip.ha.drill:
     step: plan_public
     plan: "{{ drill_planned }}"
-    public: "{{ hostvars[cloudvip_nodes | first].verdict_cloud.public | default({}) }}"
+    public: "{{ hostvars[cloudvip_nodes | first]['__verdict_cloud'].public | default({}) }}"
   register: drill_planned
   run_once: true
 

@@ -23,11 +23,11 @@
 
     - name: Store the cloud's problems for the status report
       ansible.builtin.set_fact:
-        verdict_cloud: >-
+        __verdict_cloud: >-
           {{ lookup('ansible.builtin.vars', __cloudvip_cloud.role ~ '_examined',
                     default={'unexamined': node_running.problem | default('The first node of the cluster is not in this run.')}) }}
   rescue:
     # The inventory may be unreadable, for example without the vault password. The nodes' status can still be reported.
     - name: Store why the cloud was not examined, for the status report
       ansible.builtin.set_fact:
-        verdict_cloud: {unexamined: The inventory cannot be read; see the error above.}
+        __verdict_cloud: {unexamined: The inventory cannot be read; see the error above.}

@@ -13,7 +13,7 @@
     step: model
     model: "{{ cloudvip_model }}"
     probes_neighbours: "{{ preflight_probes_neighbours | default(true) }}"
-  register: run_refusals
+  register: __run_refusals
   become: true
 
 - name: Run the roles' preflight checks
@@ -24,7 +24,7 @@
     apply:
       become: true
       when: __cloudvip_all_nodes_in_play
-  loop: "{{ run_refusals.entry_points }}"
+  loop: "{{ __run_refusals.entry_points }}"
   loop_control:
     loop_var: preflight_entry
     label: "{{ preflight_entry.role }} {{ preflight_entry.entry }}"

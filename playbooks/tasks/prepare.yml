@@ -5,8 +5,8 @@
 - name: Record that this run is about to disable the engine
   cloudvip.ha.record:
     role: "{{ cloudvip_model.engine }}"
-    pending_files: ["/etc/systemd/system/multi-user.target.wants/{{ run_refusals.stopping[0].name }}"]
-  when: run_refusals.stopping | length > 0
+    pending_files: ["/etc/systemd/system/multi-user.target.wants/{{ __run_refusals.stopping[0].name }}"]
+  when: __run_refusals.stopping | length > 0
 
 # A node with a new address receives no heartbeats, so its engine would claim the VIPs as soon as its configuration had that address.
 - name: Stop the engine on nodes that have a new address
@@ -14,7 +14,7 @@
     name: "{{ stopping_unit.name }}"
     enabled: "{{ stopping_unit.enabled | default(omit) }}"
     state: stopped
-  loop: "{{ run_refusals.stopping }}"
+  loop: "{{ __run_refusals.stopping }}"
   loop_control:
     loop_var: stopping_unit
     label: "{{ stopping_unit.name }}"
@@ -30,13 +30,13 @@
   ansible.builtin.include_role:
     name: cloudvip.ha.node
     rolespec_validate: false
-  when: "'node' in run_plan.roles[inventory_hostname]"
+  when: "'node' in __run_plan.roles[inventory_hostname]"
 
 - name: Open the firewall for the cluster's traffic
   ansible.builtin.include_role:
     name: cloudvip.ha.firewall
     rolespec_validate: false
-  when: "'firewall' in run_plan.roles[inventory_hostname]"
+  when: "'firewall' in __run_plan.roles[inventory_hostname]"
 
 - name: Install the packages needed to test a router's rules before they are applied
   ansible.builtin.include_role:

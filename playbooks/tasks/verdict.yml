@@ -13,7 +13,7 @@
 - name: Repeat the status check until transient problems have cleared
   ansible.builtin.include_tasks: verdict_round.yml
   vars:
-    verdict_began: "{{ verdict_found.began }}"
-  loop: "{{ verdict_found.rounds }}"
+    verdict_began: "{{ __verdict_found.began }}"
+  loop: "{{ __verdict_found.rounds }}"
   loop_control:
     loop_var: verdict_round

@@ -8,20 +8,20 @@
     fresh: "{{ verdict_strict | default(false) }}"
     # Skip the query in check mode, unless the check is strict: the run has not applied its changes, so the status would be misleading.
     ask: "{{ inventory_hostname in cloudvip_present_nodes and (verdict_strict | default(false) or not ansible_check_mode) }}"
-  register: verdict_status
+  register: __verdict_status
   become: true
 
 - name: Evaluate each cluster from its nodes' statuses
   cloudvip.ha.cluster_status:
     step: judge
     hosts: "{{ ansible_play_hosts }}"
-    answers: verdict_status
-    cloud: verdict_cloud
+    answers: __verdict_status
+    cloud: __verdict_cloud
     expected: "{{ verdict_expected | default([]) }}"
     strict: "{{ verdict_strict | default(false) }}"
     timeout: "{{ verdict_timeout | default(vip_agent_verify_timeout | default(120)) }}"
     began: "{{ verdict_began }}"
-  register: verdict_found
+  register: __verdict_found
   run_once: true
 
 # The loop also reaches absent nodes, which are no longer in the play.
@@ -30,7 +30,7 @@
     cloudvip_status: "{{ verdict_entry.0.fact }}"
   delegate_to: "{{ verdict_entry.1 }}"
   delegate_facts: true
-  loop: "{{ verdict_found.statuses | default([]) | subelements('nodes') }}"
+  loop: "{{ __verdict_found.statuses | default([]) | subelements('nodes') }}"
   loop_control:
     loop_var: verdict_entry
     label: "{{ verdict_entry.1 }}"
@@ -38,15 +38,15 @@
 
 - name: Show the status report
   ansible.builtin.debug:
-    msg: "{{ verdict_found.report }}"
-  when: verdict_found.report | length > 0
+    msg: "{{ __verdict_found.report }}"
+  when: __verdict_found.report | length > 0
   run_once: true
 
 - name: End the play for the clusters that have passed
   ansible.builtin.meta: end_host
-  when: inventory_hostname in verdict_found.passed
+  when: inventory_hostname in __verdict_found.passed
 
 - name: Fail for each unhealthy cluster
   ansible.builtin.fail:
-    msg: "{{ verdict_found.failures[inventory_hostname] }}"
-  when: inventory_hostname in verdict_found.failures and verdict_fails | default(true) | bool
+    msg: "{{ __verdict_found.failures[inventory_hostname] }}"
+  when: inventory_hostname in __verdict_found.failures and verdict_fails | default(true) | bool

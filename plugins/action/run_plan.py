@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Find out which roles have work in a run of site.yml, and list the run's changes. Nothing is changed.
 
-The step `choose` reads three variables of each host: `cloudvip_model`, `cloudvip_present_nodes`, and `run_survey`, in
+The step `choose` reads three variables of each host: `cloudvip_model`, `cloudvip_present_nodes`, and `__run_survey`, in
 which the host has registered the step `survey`. It gives no roles to a cluster with a failed node.
 """
 

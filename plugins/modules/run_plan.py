@@ -12,7 +12,7 @@ author: The cloudvip authors (!UNKNOWN)
 description:
   - Nothing is changed.
   - 'The step C(choose) reads three variables of each host: C(cloudvip_model), C(cloudvip_present_nodes),
-    and C(run_survey), in which the host has registered the step C(survey). It gives no roles
+    and C(__run_survey), in which the host has registered the step C(survey). It gives no roles
     to a cluster with a failed node.'
   - Internal to the collection.
 options:
@@ -24,7 +24,7 @@ options:
       survey: Return the node's C(Survey). Needs root. Raises RefusalError if the new engine
         configuration is harmful.
       choose: Plan the run for all clusters. Call it once, when each node has the result of
-        C(survey_node) in C(run_survey).
+        C(survey_node) in C(__run_survey).
       list_changes: 'Return the C(changes) of all clusters: in the inventory, in the cloud,
         and on the nodes. Call it once, at the end.'
   model:

@@ -15,7 +15,7 @@ from .._security.links import SecurityView
 
 Status = Mapping[str, Any]
 # The variable in which the playbooks store what the controller has found in the cloud.
-EXAMINED = "verdict_cloud"
+EXAMINED = "__verdict_cloud"
 
 
 def examined_of(nodes: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]]) -> Mapping[str, Any]:

@@ -23,7 +23,7 @@ from .survey import PREPARING, Survey, roles_of
 
 
 def plan_run(task: Action) -> dict[str, Any]:
-    """Plan the run for all clusters. Call it once, when each node has the result of `survey_node` in `run_survey`.
+    """Plan the run for all clusters. Call it once, when each node has the result of `survey_node` in `__run_survey`.
 
     Return the `roles` to run on each node of a cluster that needs changes, the nodes that take the `short_path`
     because only VIPs differ, those that are `losing_zones` of firewalld, and each cluster's `inventory_changes`
@@ -47,7 +47,7 @@ def plan_run(task: Action) -> dict[str, Any]:
         if len(nodes) == len(model["nodes"]):
             warnings += placement_warnings(model["cluster"], facts)
         warnings += [text for node, fact in facts.items() for text in reboot_warnings(model, node, fact)]
-        surveys = {node: own["run_survey"] for node, own in nodes.items()}
+        surveys = {node: own["__run_survey"] for node, own in nodes.items()}
         if roles := roles_with_work(model, surveys):
             work.update(dict.fromkeys(nodes, roles))
             in_inventory[model["cluster"]] = changes(unsealed_model(model, nodes[host]), facts, agent_fingerprint())

@@ -25,8 +25,8 @@ VARIABLES = {
     "aws_completed_model": {},
     "cloudvip_model": {"engine": "keepalived", "has_routes": True},
     "__cloudvip_cloud": {"role": "aws", "routes_addresses": True, "switches": []},
-    "run_plan": {"roles": {node: ["firewall"] for node in "abd"}, "short_path": [], "losing_zones": []},
-    "run_refusals": {"stopping": [], "entry_points": [{"role": "pacemaker", "entry": "devices"}]},
+    "__run_plan": {"roles": {node: ["firewall"] for node in "abd"}, "short_path": [], "losing_zones": []},
+    "__run_refusals": {"stopping": [], "entry_points": [{"role": "pacemaker", "entry": "devices"}]},
     "vip_agent_failures": [],
     "ansible_facts": {"cloudvip_vnic": {}},
 }

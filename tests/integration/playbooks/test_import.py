@@ -155,3 +155,14 @@ def test_the_pages_watch_yml_shows_the_problems_of_a_cluster_and_does_not_fail(t
 
     assert played.returncode == 0, played.output
     assert "nobody serves 192.0.2.50" in played.output.partition("n1, n2:")[2], played.output
+
+
+def test_the_results_that_our_plays_leave_behind_cannot_hide_a_variable_of_the_users() -> None:
+    files, left = [ROOT / "playbooks/site.yml", ROOT / "playbooks/status.yml"], set()
+    for file in files:
+        text = file.read_text()
+        files += [file.parent / name for name in re.findall(r"(?:import|include)_tasks: ([\w/]+\.yml)", text)]
+        left |= set(re.findall(r"(?:register: |set_fact:\n +)(\w+)", text))
+
+    assert "cloudvip_status" in left
+    assert [name for name in left if not name.startswith(("cloudvip_", "__"))] == []

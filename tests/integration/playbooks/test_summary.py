@@ -54,7 +54,7 @@ def site(*more: dict[str, object], broken: str = "") -> tuple[Playbook, Inventor
     survey = {"work": {"node": ["why"]}, "outdated": [], "needs_full_path": True, "changes": own}
     web = {
         "cloudvip_model": {**MODEL, "cloud": "oci", "checks": []},
-        "run_survey": survey,
+        "__run_survey": survey,
         "oci_changes": ["cloud: add the private IP 192.0.2.50"],
     }
     groups = {"web": (["a", "b"], web), "shop": (["c"], {"cloudvip_model": {"cloud": "none"}})}
@@ -64,7 +64,7 @@ def site(*more: dict[str, object], broken: str = "") -> tuple[Playbook, Inventor
     }
     choose = {"cloudvip.ha.run_plan": {"step": "choose"}, "register": "chosen", "run_once": True}
     tasks = [
-        {"set_fact": {"run_plan": "{{ hostvars.a.chosen }}"}},
+        {"set_fact": {"__run_plan": "{{ hostvars.a.chosen }}"}},
         change("Guard | Restart the guard", delegate_to="b", run_once=True),
         {**fail("The failure"), "when": f"inventory_hostname == '{broken}'"},
         {"ansible.builtin.debug": {"msg": "The result"}, "run_once": True},

@@ -53,7 +53,7 @@ def test_a_cluster_gets_no_roles_if_a_node_has_failed_unless_that_node_is_listed
     task = action(monkeypatch, None)
     task.variables["ansible_play_hosts"] = ["n1", "m1", "m2"]
     task.variables["hostvars"] = {
-        name: {"cloudvip_model": {**MODEL, "nodes": nodes}, "cloudvip_present_nodes": wanted, "run_survey": survey}
+        name: {"cloudvip_model": {**MODEL, "nodes": nodes}, "cloudvip_present_nodes": wanted, "__run_survey": survey}
         for nodes, wanted in ((["n1", "n2"], present), (["m1", "m2"], ["m1", "m2"]))
         for name in nodes
     }

@@ -475,7 +475,9 @@ def test_only_a_forced_move_goes_to_a_standby_whose_security_rules_would_block_t
     cloud.services = services
     cloud.groups["n3"] = cloud.groups["n1"]
     answers, examined, nodes = cloud.answers, cloud.examined, list(cloud.facts)
-    hostvars = {name: {"cloudvip_cluster": "web", "status": answers[name], "verdict_cloud": examined} for name in nodes}
+    hostvars = {
+        name: {"cloudvip_cluster": "web", "status": answers[name], "__verdict_cloud": examined} for name in nodes
+    }
     refusal = "n2 would not take over: n2's interface eth0"
 
     assert move.plan(answers, "", "", examined=examined)["moves"][0]["target"] == "n3"
