@@ -69,8 +69,8 @@ def test_a_first_run_the_users_tags_a_plan_and_a_new_vip(lab, repository, run):
     assert f'"{public} is on {holder}"' in run("ansible-playbook watch.yml -i inventory").output
 
 
-# The other roles need another cloud or topology. In check mode, each example leaves the cluster to the next one.
-@pytest.mark.parametrize("role", ["node", "keepalived", "firewall", "vip_agent", "pacemaker", "external", "oci_cli"])
+# The other roles need another cloud or inventory. In check mode, each example leaves the cluster to the next one.
+@pytest.mark.parametrize("role", ["node", "keepalived", "firewall", "vip_agent", "pacemaker", "oci_cli"])
 def test_a_roles_example_runs_on_that_cluster(repository, run, role):
     (repository / "example.yml").write_text(role_examples(role)[0])
 
