@@ -87,9 +87,9 @@ def test_units_have_no_state_if_systemd_does_not_answer(tmp_path: Path, run: Run
 
 def test_only_the_text_of_a_file_that_every_user_may_read_is_returned(tmp_path: Path) -> None:
     for name, mode in (("public", 0o644), ("private", 0o640)):
-        (tmp_path / name).write_bytes(b"caf\xe9")
+        (tmp_path / name).write_bytes(b"Andr\xe9")
         (tmp_path / name).chmod(mode)
 
     texts = node_info.public_texts([str(tmp_path / name) for name in ("public", "private", "missing")])
 
-    assert texts == {str(tmp_path / "public"): "caf\ufffd"}
+    assert texts == {str(tmp_path / "public"): "Andr\ufffd"}
