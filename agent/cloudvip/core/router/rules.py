@@ -66,6 +66,13 @@ def chains_of(routing: Routing, interfaces: Sequence[Interface], isolated: Seque
         _translate(chains, routing, interfaces, is_waiting)
     for alias in routing.aliases:
         _translate_alias(chains, alias, interface_of(interfaces, alias.vip))
+    # The cloud's rule for a VIP's port names no destination. It has not judged what an IPsec tunnel carries, and the
+    # port of a container is forwarded after DNAT.
+    chains["forward"] += [
+        f"iifname {interface_of(interfaces, vip)} ip saddr {set_of(sources)} {protocol} dport {ports} "
+        "ct direction original ct status & dnat == 0 meta ipsec missing counter drop"
+        for vip, protocol, ports, sources in routing.local_ports
+    ]
     customers.add_rules(chains, routing, interfaces)
     if routing.sync:
         _protect_conntrackd(chains, routing.sync, interfaces)

@@ -77,6 +77,15 @@ class Alias(NamedTuple):
     inside: Tuple[str, ...]
 
 
+class LocalPort(NamedTuple):
+    """Traffic that the cloud admits on a VIP's interface only for the VIPs' own ports."""
+
+    vip: Vip
+    protocol: str
+    ports: str
+    sources: Tuple[str, ...]
+
+
 class ClusterTraffic(NamedTuple):
     """The engine's traffic between the nodes. traffic: pairs of a protocol and its ports, if it has ports."""
 
@@ -99,6 +108,7 @@ class Routing(NamedTuple):
     own_address: Optional[str] = None
     cluster: Optional[ClusterTraffic] = None
     attached: Tuple[str, ...] = ()
+    local_ports: Tuple[LocalPort, ...] = ()
 
     @property
     def translated(self) -> List[Vip]:
@@ -116,7 +126,8 @@ class Routing(NamedTuple):
     @property
     def is_gated(self) -> bool:
         """True if the router translates, isolates or filters, and so must not forward without its nftables table."""
-        return bool(self.translated or self.isolated) or any(n.is_mapped or n.is_filtered for n in self.networks)
+        has_customers = any(network.is_mapped or network.is_filtered for network in self.networks)
+        return bool(self.translated or self.isolated or self.local_ports or has_customers)
 
     @property
     def snat_addresses(self) -> List[str]:
@@ -182,10 +193,13 @@ def _network(reader: Reader) -> RoutedNetwork:
 
 
 def _permit(reader: Reader) -> Permit:
-    return Permit(
+    return Permit(*_service(reader), _prefix(reader, "peer"))
+
+
+def _service(reader: Reader) -> Tuple[str, str]:
+    return (
         reader.text("protocol", ("tcp", "udp", "icmp").__contains__, "tcp, udp or icmp"),
         reader.text("ports", lambda text: bool(_PORTS.fullmatch(text)), "a port, a range of ports, or an empty text"),
-        _prefix(reader, "peer"),
     )
 
 
@@ -241,6 +255,10 @@ def _parse(config: Config) -> Routing:
         Alias(vip_of(each), _address(each, "address"), each.texts("inside", _is(ipaddress.IPv4Network), "networks"))
         for each in (top.objects("aliases") if "aliases" in top.names() else ())
     )
+    local_ports = tuple(
+        LocalPort(vip_of(each), *_service(each), each.texts("sources", _is(ipaddress.IPv4Network), "networks"))
+        for each in (top.objects("local_ports") if "local_ports" in top.names() else ())
+    )
     sync = _sync(top.object("sync")) if "sync" in top.names() else None
     own = (
         _address(config.file.object("site").object("addresses"), config.node) if "site" in config.file.names() else None
@@ -252,4 +270,4 @@ def _parse(config: Config) -> Routing:
         for each in vip_interfaces(config.file)
         if each.address != own and routed.intersection(each.vips)
     )
-    return Routing(subnets, sync, tuple(vips.values()), aliases, own, cluster, attached)
+    return Routing(subnets, sync, tuple(vips.values()), aliases, own, cluster, attached, local_ports)

@@ -354,3 +354,21 @@ def test_a_saved_ruleset_with_customers_can_be_loaded_and_doctor_finds_no_fault(
     status = json.loads(traffic.site.cloudvip("status", "--json"))
     faults = [*status["obstacles"], *status["warnings"]]
     assert [text for text in faults if text.startswith(("routes", "forwarding", "SNAT"))] == []
+
+
+def test_a_vips_port_is_not_forwarded_for_the_clients_that_only_its_own_rule_admits(traffic, tmp_path):
+    network = customer(1)
+    traffic.configure({1: [network]})
+    config = json.loads((tmp_path / "config.json").read_text())
+    closed = {"vip": "10.0.0.4", "protocol": "tcp", "ports": "443", "sources": [f"{vendor().address}/32"]}
+    config["routing"]["local_ports"] = [closed]
+    (tmp_path / "config.json").write_text(json.dumps(config))
+    traffic.site.cloudvip("router", "apply")
+    server, router = host(1, network, 10), traffic.socket("router", "tcp", "10.0.0.5", 443)
+    router.listen()
+
+    assert not traffic.open("tcp", vendor(), server, 443, is_expected=False)
+    assert traffic.open("tcp", vendor(21), server, 443)
+    assert traffic.open("tcp", vendor(), server, 444)
+    assert traffic.open("tcp", server, vendor(), 444, source_port=443)
+    traffic.socket("hosts0", "tcp", vendor().address).connect(("10.0.0.5", 443))
