@@ -51,6 +51,7 @@
         flows: "{{ drill_flows | default([]) }}"
         connections: "{{ drill_connections | default(0) }}"
         server: "{{ drill_server | default('') }}"
+        port: "{{ drill_port }}"
         interface: "{{ drill_interface | default('') }}"
       register: drill_planned
       run_once: true
@@ -136,7 +137,9 @@
                 path: "{{ drill_file.path }}"
                 search_regex: well
                 timeout: 20
-                msg: "{{ drill_planned.holder }} sees the pings, but {{ drill_prober }} does not get all answers. {{ drill_advice }}"
+                msg: >-
+                  {{ drill_planned.holder }} sees the pings, but {{ drill_prober }} does not get all answers.
+                  {{ drill_planned.filters }} {{ drill_advice }}
               delegate_to: "{{ drill_prober }}"
               vars:
                 ansible_become: "{{ drill_become[drill_prober] }}"

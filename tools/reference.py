@@ -108,6 +108,15 @@ NETWORK = {
     "name": "str | *required* | A name, such as the customer's.",
     "destination": "str | *required* | An IPv4 network.",
     "via": "str | the subnet's gateway | The next hop to the network.",
+    "mapped_to": "str | | Its [addresses for everybody else](routers.md#customers-with-the-same-addresses).",
+    "inbound": "list | `all` | The [connections](routers.md#filter-a-customers-ports) that may be opened to it.",
+    "outbound": "list | `all` | The connections that it may open.",
+}
+FILTER = {
+    "port": "int or str | *required* | A port, or a range such as `8000-8010`. Not for `icmp`.",
+    "protocol": "str | `tcp` | `tcp`, `udp` or `icmp`.",
+    "from": "str or list | everyone | The clients' networks. Only in `inbound`.",
+    "to": "str or list | everyone | The servers' networks. Only in `outbound`.",
 }
 SERVICE = {
     "name": "str | *required* | A unique name.",
@@ -328,6 +337,9 @@ def reference(roles: list[Path]) -> str:
             "An entry of `networks`:",
             "",
             *keys(NETWORK, model("networks", "KEYS")),
+            "An entry of `inbound` or `outbound`:",
+            "",
+            *keys(FILTER, model("filters", "KEYS")),
             "### Services",
             "",
             *keys(SERVICE, model("services", "KEYS")),

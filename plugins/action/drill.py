@@ -26,6 +26,7 @@ class ActionModule(StepAction):
     :param flows: further addresses to ping, behind routers
     :param connections: how many TCP connections to keep open
     :param server: the host that answers these connections
+    :param port: the port at which it answers them
     :param interface: the interface whose link is taken down
     :param plan: the result of the step `plan`
     :param public: the VIPs' public addresses

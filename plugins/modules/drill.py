@@ -56,6 +56,9 @@ options:
   interface:
     description: The interface whose link is taken down. For V(plan).
     type: str
+  port:
+    description: The port at which it answers them. For V(plan).
+    type: int
   plan:
     description: The result of the step C(plan).
     type: dict
@@ -97,5 +100,6 @@ EXAMPLES = r"""
     flows: '{{ drill_flows | default([]) }}'
     connections: '{{ drill_connections | default(0) }}'
     server: '{{ drill_server | default('''') }}'
+    port: '{{ drill_port }}'
     interface: '{{ drill_interface | default('''') }}'
 """

@@ -10,6 +10,7 @@ from typing import Any
 from .._base.types import Model
 from .._clouds import cloud_of
 from .._model.interfaces import Key, interfaces
+from .._model.networks import all_networks, known_as
 
 
 def bound_vips(group: Mapping[str, Any], node: str) -> list[tuple[Mapping[str, Any], Mapping[str, Any]]]:
@@ -29,10 +30,8 @@ def interface_mtus(model: Model, node: str) -> dict[str, int]:
 
 
 def routed_networks(model: Model) -> list[str]:
-    """Return the destinations of all VIPs' `networks`."""
-    return [
-        each["destination"] for subnet in model.get("routing", {}).get("subnets", ()) for each in subnet["networks"]
-    ]
+    """Return the addresses by which the nodes know all VIPs' `networks`."""
+    return [known_as(each) for _vip, each in all_networks(model)]
 
 
 def configured_interfaces(

@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from .._base.types import ModelRouting
+from .._model.networks import networks_of
 
 # Prints the kernel's release, then each module that is neither loaded nor loadable. It loads nothing. A container has
 # no /lib/modules to check, so there it reports no module.
@@ -29,8 +30,13 @@ def needed(routing: ModelRouting) -> list[str]:
     """
     subnets = routing.get("subnets", ())
     modules = ["nf_tables"]
+    keys = {key for _vip, network in networks_of(subnets) for key in network}
     if any(subnet["isolated"] for subnet in subnets):
         modules += ["xfrm_user", "nft_fib_inet"]
+    if "mapped_to" in keys:
+        modules += ["xfrm_user"]
+    if keys & {"inbound", "outbound"} or routing.get("local_ports"):
+        modules += ["xfrm_user", "nft_ct"]
     if any(subnet["snat"] for subnet in subnets):
         modules += ["xfrm_user", "nft_fib_inet", "nft_ct", "nft_nat", "nft_chain_nat"]
     if routing.get("aliases"):

@@ -10,6 +10,7 @@ from typing import Any
 
 from ...module_utils._peers import CONNTRACKD_PORTS, COROSYNC, PCS
 from .._base.types import Model
+from .._model.networks import all_networks, known_as, networks_of
 from .bindings import bound_vips
 
 InterfaceFacts = Sequence[Mapping[str, Any]]
@@ -37,7 +38,8 @@ def _subnets(model: Model, node: str, ports: InterfaceFacts) -> Iterator[tuple[d
         # In check mode, a new POD has no interface.
         if binding := bindings.get(subnet["vip"]):
             via = gateways[binding["vnic_id"], binding["interface"]]
-            yield {**subnet, "networks": [{"via": via, **each} for each in subnet["networks"]]}, binding["interface"]
+            networks = [{"via": via, **each} for _vip, each in networks_of([subnet])]
+            yield {**subnet, "networks": networks}, binding["interface"]
 
 
 def node_routing(model: Model, node: str, ports: InterfaceFacts) -> dict[str, Any]:
@@ -59,6 +61,7 @@ def node_routing(model: Model, node: str, ports: InterfaceFacts) -> dict[str, An
     return {
         "subnets": subnets,
         **({"aliases": aliases} if aliases else {}),
+        **({"local_ports": local} if (local := model["routing"].get("local_ports")) else {}),
         **({"sync": sync} if sync["group"] else {}),
         "cluster": {
             "interface": model["interfaces"][node],
@@ -76,18 +79,22 @@ def diverted_route_problems(
 
     :param needed: the current routes to the controller, the name servers and the cloud's API, from `path_info`
     """
-    interface_by_network = {
+    hops = {
         (subnet["vip"], each["destination"]): (each["via"], interface)
         for subnet, interface in _subnets(model, node, ports)
         for each in subnet["networks"]
     }
-    return [
-        f"The network {each['name']} = {each['destination']}: expected one without {path['address']}, which is "
-        f"{path['what']}. {node} reaches it by {path['interface']} now, and the new route would cut it off"
-        for subnet in model["routing"]["subnets"]
-        for each in subnet["networks"]
-        for destination in [IPv4Network(each["destination"])]
-        for path in needed
-        if IPv4Address(path["address"]) in destination
-        and interface_by_network.get((subnet["vip"], each["destination"])) != (path["via"], path["interface"])
-    ]
+    paths, problems = [(IPv4Address(path["address"]), path) for path in needed], []
+    for vip, each in all_networks(model):
+        via, interface = hops.get((vip, each["destination"]), (None, None))
+        real, known = IPv4Network(each["destination"]), IPv4Network(known_as(each))
+        for address, path in paths:
+            is_diverted = address in known and (known != real or (via, interface) != (path["via"], path["interface"]))
+            # The answers that arrive from a mapped network get other addresses.
+            if is_diverted or (known != real and address in real and interface == path["interface"]):
+                problems.append(
+                    f"The network {each['name']} = {known if is_diverted else real}: expected one without {address}, "
+                    f"which is {path['what']}. {node} reaches it by {path['interface']} now, and the new "
+                    f"{'route' if is_diverted else 'mapping'} would cut it off"
+                )
+    return problems

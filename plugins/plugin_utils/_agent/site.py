@@ -16,6 +16,8 @@ from .._base.paths import AGENT, ROLES
 from .._base.settings import TABLE
 from .._base.types import Model, PortAtVip
 from .._clouds import cloud_of
+from .._model.networks import all_networks, known_as, mappings
+from .._security.traffic import known_networks
 from .bindings import vip_interfaces
 
 # The settings that vips.yml refuses to change. The health checks are not in `site`, but in a file of their own.
@@ -65,6 +67,8 @@ def site(model: Model, node: str) -> dict[str, Any]:
         **({"behind": routing_summary(model)} if "routing" in model else {}),
         **({"ports": ports} if (ports := vip_ports(model)) else {}),
         **({"has_security_rules": True} if ports and cloud_of(model).has_ports else {}),
+        **({"local_ports": local} if (local := model.get("routing", {}).get("local_ports")) else {}),
+        **({"customers": customers} if (customers := customer_keys(model)) else {}),
         **({"mtus": mtus} if (mtus := vip_mtus(model)) else {}),
     }
 
@@ -76,9 +80,35 @@ def vip_mtus(model: Model) -> dict[str, int]:
 
 def vip_ports(model: Model) -> list[PortAtVip]:
     """Return the ports that all VIPs open, in an order that does not depend on the inventory's."""
-    vips = (vip for group in model.get("groups", ()) for vip in group["vips"])
-    ports: list[PortAtVip] = [{"address": vip["address"], **port} for vip in vips for port in vip.get("ports", ())]
+    vips = [vip for group in model.get("groups", ()) for vip in group["vips"]]
+    ports: list[PortAtVip] = []
+    for vip in (vip for vip in vips if "ports" in vip):
+        mapped = mappings(model, {each["address"] for each in vips if each["bindings"] == vip["bindings"]})
+        for port in vip["ports"]:
+            # A router's firewall sees the clients in a mapped network by their new addresses.
+            ports += [
+                {"address": vip["address"], **port, "source": each} for each in known_networks(port["source"], mapped)
+            ]
     return sorted(ports, key=lambda port: sorted(port.items()))
+
+
+def customer_keys(model: Model) -> str:
+    """Describe the networks that are mapped or filtered, in a line each. See `parse_customer_keys`.
+
+    This is one text, because Ansible visits every value of the nodes' facts for every task.
+    """
+    lines = []
+    for vip, each in all_networks(model):
+        words = [f"mapped_to {each['mapped_to']}"] if "mapped_to" in each else []
+        for key, rules in (("inbound", each.get("inbound")), ("outbound", each.get("outbound"))):
+            words += [] if rules is None else [key, *(f"{key} {r['protocol']}/{r['ports']} {r['peer']}" for r in rules)]
+        lines += [";".join([f"{vip} {each['destination']}", *words])] if words else []
+    return "\n".join(lines)
+
+
+def parse_customer_keys(text: str) -> dict[str, list[str]]:
+    """Return by `VIP DESTINATION`: `mapped_to NETWORK`, each filter's key, and its `KEY PROTOCOL/PORTS PEER`."""
+    return {place: words for place, *words in (line.split(";") for line in text.splitlines())}
 
 
 def ocf_services(model: Model) -> list[str]:
@@ -108,8 +138,8 @@ def routing_summary(model: Model) -> dict[str, list[str]]:
     """Summarize the routing for later comparison: the routed networks, and the VIPs with SNAT or isolation."""
     subnets = model.get("routing", {}).get("subnets", ())
     return {
-        "places": [f"{each['name']} {subnet['vip']}" for subnet in subnets for each in subnet["networks"]],
-        "networks": [f"{each['destination']} of {each['name']}" for subnet in subnets for each in subnet["networks"]],
+        "places": [f"{each['name']} {vip}" for vip, each in all_networks(model)],
+        "networks": [f"{known_as(each)} of {each['name']}" for _vip, each in all_networks(model)],
         **{key: [subnet["vip"] for subnet in subnets if subnet[key]] for key in ("snat", "isolated")},
     }
 

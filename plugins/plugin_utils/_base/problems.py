@@ -16,6 +16,7 @@ from .values import format_value, one_of, parse_collection, quoted, text
 NAME = re.compile(r"[a-z][a-z0-9-]{0,31}")
 NAME_EXPECTED = "a lower-case letter, then up to 31 lower-case letters, digits or '-'"
 PLACEHOLDER = re.compile(r"(?<![a-z])(change|replace)[_-]?me(?![a-z])|^<[^<>]+>$", re.IGNORECASE)
+_MAY_HAVE_PLACEHOLDER = re.compile(r"(?:ge|ce)[_-]?me|<", re.IGNORECASE)
 
 # The maximum number of entries in each list of a cluster. See docs/inventory.md, 'Limits'.
 MAX_ENTRIES = {
@@ -25,8 +26,8 @@ MAX_ENTRIES = {
     "cloudvip_checks": 32,
     "cloudvip_notify": 32,
     "routes": 1000,
-    "networks": 2000,
-    "ports": 120,
+    "networks": 2500,
+    **dict.fromkeys(("ports", "inbound", "outbound"), 120),
 }
 
 # The optional keys whose default is a decision, with their values. Empty, they have lost a value that somebody meant.
@@ -35,6 +36,8 @@ _NEVER_EMPTY = {
     "group": "the name of a VIP group",
     "protocol": "a protocol, such as tcp",
     **dict.fromkeys(("snat", "isolated", "essential"), "true or false"),
+    "mapped_to": "the network by which everybody else knows this one",
+    **dict.fromkeys(("inbound", "outbound"), "a list of connections, such as [{port: 443}]; [] for none, or all"),
 }
 
 # The entries of an inventory list, each as (label for error messages, value).
@@ -199,7 +202,8 @@ def checked_entry(
     for key in (key for key, value in entry.items() if key in keys and key in _NEVER_EMPTY and value is None):
         problems.add_message(f"{label}.{key} is empty: expected {_NEVER_EMPTY[key]}")
     given = {key: value for key, value in entry.items() if key in keys and value is not None}
-    for key in list(given):
+    # Searching thousands of networks value by value is slow.
+    for key in list(given) if _MAY_HAVE_PLACEHOLDER.search(repr(given)) else ():
         known = len(problems.messages)
         check_placeholders(given[key], problems, f"{label}.{key}")
         # Report a placeholder only once, and not also as a bad address.

@@ -83,14 +83,44 @@ class ModelGroup(TypedDict, total=False):
     revision: str
 
 
+class ModelFilterRule(TypedDict):
+    """Connections that a network's filter lets pass. `ports` is empty for ICMP, and `peer` is the other end."""
+
+    protocol: str
+    ports: str
+    peer: str
+
+
+class ModelNetwork(TypedDict, total=False):
+    """An entry of a VIP's `networks`. Only `name` and `destination` are always there."""
+
+    name: str
+    destination: str
+    via: str
+    # The addresses by which all other interfaces, and the routers themselves, know the network.
+    mapped_to: str
+    # Without the key, all connections pass.
+    inbound: list[ModelFilterRule]
+    outbound: list[ModelFilterRule]
+
+
+class ModelLocalPort(TypedDict):
+    """Traffic that the cloud admits on a VIP's interface only for `ports`, and that a router must not forward."""
+
+    vip: str
+    protocol: str
+    ports: str
+    sources: list[str]
+
+
 class ModelSubnet(TypedDict):
     """A router's settings for the subnet of one VIP: SNAT, isolation, and the networks behind that subnet."""
 
     vip: str
     snat: bool
     isolated: bool
-    # The networks that are routed through this subnet. Each has `name`, `destination` and optionally `via`.
-    networks: list[dict[str, str]]
+    # The `ModelNetwork`s as JSON, for `networks_of`. Ansible visits every value of the model for every task.
+    networks: str
 
 
 class ModelRouting(TypedDict, total=False):
@@ -101,6 +131,8 @@ class ModelRouting(TypedDict, total=False):
     synced_group: str
     # For each routed VIP with a public IP, the nodes' private addresses to which the cloud maps that public IP.
     aliases: list[dict[str, Any]]
+    # Only in clouds with security rules, whose role adds it.
+    local_ports: list[ModelLocalPort]
 
 
 class Model(TypedDict, total=False):
@@ -156,6 +188,9 @@ class Model(TypedDict, total=False):
     has_routes: bool
     sync_connections: bool
     routing: ModelRouting
+    # The refusals of VIP groups that lose traffic when they are apart: always, or through a stateful firewall.
+    split_paths: list[str]
+    asymmetric_paths: list[str]
 
     fencing: str
     fence_agents: dict[str, str]

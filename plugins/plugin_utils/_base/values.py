@@ -14,6 +14,7 @@ from typing import Any
 
 import yaml
 from ansible.module_utils.parsing.convert_bool import boolean
+from ansible.plugins.filter.core import to_nice_json
 
 # All kinds of spaces, and the invisible characters that people copy from web pages and word processors.
 _INVISIBLE = r"[\s\u200b-\u200f\u2060\ufeff]+"
@@ -22,6 +23,9 @@ _AROUND = re.compile(rf"\A{_INVISIBLE}|{_INVISIBLE}\Z")
 
 def strip_strings(value: object) -> Any:
     """Strip whitespace and invisible characters from both ends of every string in a nested value."""
+    # An inventory may have a hundred thousand values, and the pattern is slow.
+    if isinstance(value, str) and value.isascii():
+        return str(value).strip()
     # Before ansible-core 2.19, a vault-encrypted value is not a `str` until it is converted.
     if isinstance(value, str) or getattr(value, "__ENCRYPTED__", False):
         return _AROUND.sub("", str(value))
@@ -112,6 +116,11 @@ def format_value(value: object) -> str:
     if isinstance(value, (list, tuple)):
         return f"[{', '.join(map(format_value, value))}]"
     return str(value)
+
+
+def nice_json(value: object) -> str:
+    """Return a value as indented JSON. It may have Ansible's own types, such as a secret from a vault."""
+    return str(to_nice_json(value))
 
 
 def quoted(value: object) -> str:

@@ -266,10 +266,11 @@ def _addresses(interfaces: Iterable[Mapping[str, str]]) -> dict[tuple[str, str, 
 
 def _differing(path: str, value: object, expected: object) -> Iterator[tuple[str, object, object]]:
     """Compare two nested values, and yield (path, value, expected value) for each difference."""
+    if value == expected:
+        return
     parts, wanted = _parts(value), _parts(expected)
     if parts is None or wanted is None:
-        if value != expected:
-            yield path, value, expected
+        yield path, value, expected
         return
     for key in dict.fromkeys([*wanted, *parts]):
         yield from _differing(path + masked_key(path, key), parts.get(key), wanted.get(key))

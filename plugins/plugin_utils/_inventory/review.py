@@ -41,6 +41,9 @@ def deployed_model(vips: object, settings: Settings) -> dict[str, Any]:
         {**each, "vips": [vip for vip in each["vips"] if vip["address"] in fact["vips"]]} for each in model["groups"]
     ]
     groups = [group for group in groups if group["vips"]]
+    deployed = {name: set(addresses) for name, addresses in fact["site"].get("groups", {}).items()}
+    if deployed != {each["name"]: {vip["address"] for vip in each["vips"]} for each in model["groups"]}:
+        model.pop("split_paths", None)
     return {"model": {**model, "groups": groups, "absent": [], "router": fact["site"]["router"]}}
 
 

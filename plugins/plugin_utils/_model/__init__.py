@@ -25,7 +25,7 @@ from .mtu import check_mtus
 from .notify import parse_hooks
 from .ports import Port, bind, check_capacity, check_ipv6, is_routed, is_unattached, only_of_absent_pods, read_ports
 from .quorum import check_quorum_device
-from .routing import check_isolation, forwarding_of, loose_interfaces_of, routing_of
+from .routing import check_isolation, forwarding_of, layout_of, loose_interfaces_of, routing_of
 from .services import absent_services, parse_services
 from .settings import check_names, check_switches, plain_settings, read_settings
 from .vips import (
@@ -81,6 +81,7 @@ def build(raw: object, settings: Settings) -> Model:
     present = [vip for vip in vips if vip.state == "present"]
     routing = routing_of(present, bindings, ports, settings, all_valid, problems)
     check_isolation(present, bindings, ports, talking, problems)
+    routing |= layout_of([*present, *unattached], bindings, ports, problems)
     cloud_keys = network.model_keys(settings, len(present), problems)
     if problems.messages:
         raise ModelError(problems.messages)

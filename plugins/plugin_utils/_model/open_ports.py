@@ -16,7 +16,7 @@ from .routes import parse_network
 KEYS = ("port", "protocol", "from")
 _PROTOCOLS = ("tcp", "udp")
 _EVERYONE = {4: "0.0.0.0/0", 6: "::/0"}
-_PORT = "a port from 1 to 65535, or a range such as 8000-8010"
+PORT = "a port from 1 to 65535, or a range such as 8000-8010"
 
 
 def parse_open_ports(value: object, label: str, version: int, problems: Problems) -> tuple[ModelPort, ...]:
@@ -44,7 +44,7 @@ def _entry(entry: object, label: str, version: int, problems: Problems) -> list[
         problems.add(label, entry, f"a mapping, such as {_example(version)}")
         return []
     before = len(problems.messages)
-    required = {"port": _PORT, "from": f"the clients' networks, or '{_EVERYONE[version]}' for everyone"}
+    required = {"port": PORT, "from": f"the clients' networks, or '{_EVERYONE[version]}' for everyone"}
     label, given = checked_entry(entry, label, KEYS, required, problems)
     protocol = read_choice(f"{label}.protocol", given.get("protocol", "tcp"), _PROTOCOLS, problems) or ""
     ports = _ports(given["port"], f"{label}.port", protocol, problems) if "port" in given else ""
@@ -60,12 +60,18 @@ def _entry(entry: object, label: str, version: int, problems: Problems) -> list[
     return [ModelPort(protocol=protocol, ports=ports, source=str(network)) for network in networks]
 
 
-def _ports(value: object, variable: str, protocol: str, problems: Problems) -> str:
-    """Return a port or a range in its normal form. Refuse one that includes a port of the cluster itself."""
+def read_port_range(value: object, variable: str, problems: Problems) -> str:
+    """Return a port or a range in its normal form. If it is invalid, add a problem and return an empty string."""
     # A range that was copied from a page may have blanks and an en dash.
     ports = parse_ports("".join(str(value).split()).replace("\N{EN DASH}", "-"))
     if ports is None:
-        problems.add(variable, value, _PORT + ("; write one entry for each" if isinstance(value, list) else ""))
+        problems.add(variable, value, PORT + ("; write one entry for each" if isinstance(value, list) else ""))
+    return port_range(ports) or ""
+
+
+def _ports(value: object, variable: str, protocol: str, problems: Problems) -> str:
+    """Return a port or a range in its normal form. Refuse one that includes a port of the cluster itself."""
+    if not (ports := parse_ports(read_port_range(value, variable, problems))):
         return ""
     for traffic in (each for each in (*ALL_TRAFFIC, PCS) if each.protocol == protocol):
         own = parse_ports(traffic.ports or "")

@@ -4,9 +4,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Hashable, Mapping, Sequence
 from ipaddress import ip_network
-from itertools import pairwise
 
 from ...module_utils import _migrations
 from .._base.problems import Problems
@@ -15,6 +14,9 @@ from .._base.types import Model, ModelRouting, ModelSubnet
 from .._base.values import one_of
 from .addresses import Network
 from .cluster_interface import Bindings, Ports, own_use
+from .load_sharing import DOCS, split_paths_of
+from .networks import packed
+from .overlaps import check_overlaps
 from .ports import Port
 from .vips import VipEntry
 
@@ -32,7 +34,6 @@ def routing_of(
         return {"router": False}
     groups = _routed_groups(vips, bindings)
     configured = [vip for vip in vips if any(vip.router_settings)]
-    _check_overlaps(vips, ports, problems)
     for vip in (vip for vip in vips if vip.group in groups and vip.address.version == 4):
         _check_block(vip, bindings[vip.name], ports, problems)
     for vip in configured:
@@ -50,10 +51,7 @@ def routing_of(
             "vip": str(vip.address),
             "snat": vip.router_settings.snat,
             "isolated": vip.router_settings.isolated,
-            "networks": [
-                {"name": name, "destination": str(destination), **({"via": str(via)} if via else {})}
-                for _label, name, destination, via in vip.router_settings.networks
-            ],
+            "networks": packed(vip.router_settings.networks),
         }
         for vip in configured
     ]
@@ -68,6 +66,24 @@ def check_isolation(
     for vip in (vip for vip in vips if vip.router_settings.isolated):
         if use := own_use(bindings[vip.name], ports, talking):
             problems.add(f"{vip.label}.isolated", True, f"false: {use}, and all of it would be isolated")
+
+
+def layout_of(vips: Sequence[VipEntry], bindings: Bindings, ports: Ports, problems: Problems) -> Model:
+    """Refuse networks that overlap, and return the model's keys for VIP groups that cannot be apart.
+
+    :param vips: the VIPs with state `present`, including new PODs that have no interfaces yet
+    """
+    ipv4 = [vip for vip in vips if vip.address.version == 4]
+    node = next(iter(ports), "")
+    sides: dict[str, Hashable] = {
+        vip.name: bindings.get(vip.name, {}).get(node) or ip_network((vip.address, vip.prefix), strict=False)
+        for vip in ipv4
+    }
+    own = [ip_network((vip.address, vip.prefix or 32), strict=False) for vip in ipv4]
+    own += [subnet for each in ports.values() for port in each for subnet in port.networks(4)]
+    check_overlaps(ipv4, sides, own, problems)
+    # Only the nodes' interfaces tell a POD from a NAT gateway.
+    return split_paths_of(ipv4, sides, ports[node][0]) if ports else {}
 
 
 def forwarding_of(settings: Settings) -> str:
@@ -147,23 +163,6 @@ def _routed_groups(vips: Sequence[VipEntry], bindings: Bindings) -> list[str]:
     )
 
 
-def _check_overlaps(vips: Sequence[VipEntry], ports: Ports, problems: Problems) -> None:
-    networks = sorted(
-        (each for vip in vips for each in vip.router_settings.networks), key=lambda each: each.destination
-    )
-    for outer, inner in pairwise(networks):
-        if outer.destination.overlaps(inner.destination):
-            expectation = f"a network apart from {outer.destination} of {outer.name}: a router cannot tell them apart"
-            problems.add(f"{inner.label}.destination", str(inner.destination), expectation)
-    own = [ip_network((vip.address, vip.prefix or 32), strict=False) for vip in vips if vip.address.version == 4]
-    own += [subnet for each in ports.values() for port in each for subnet in port.networks(4)]
-    subnets = dict.fromkeys(own)
-    for network in networks:
-        for subnet in (subnet for subnet in subnets if network.destination.overlaps(subnet)):
-            expectation = f"a network apart from {subnet}, which the nodes reach without a router"
-            problems.add(f"{network.label}.destination", str(network.destination), expectation)
-
-
 def _check_block(vip: VipEntry, bound: Mapping[str, Port], ports: Ports, problems: Problems) -> None:
     """Refuse a router's VIP in a further block whose hosts the router would seek by its default route's interface."""
     for node, port in bound.items():
@@ -217,7 +216,9 @@ def _check_sync(groups: Sequence[str], ports: Ports, problems: Problems) -> None
         problems.add(variable, True, expectation)
     elif len(groups) > 1:
         expectation = (
-            f"all routed VIPs in one group, not in {' and '.join(groups)}: a node has only one conntrack table"
+            f"all routed VIPs in one group, not in {' and '.join(groups)}: a node has only one conntrack table. "
+            "Routers that share the load do without connection sync, and each of their groups needs a transit VIP of "
+            f"its own: see {DOCS}"
         )
         problems.add(variable, True, expectation)
     for node in (node for node, own in ports.items() if own[0].address.version == 6):

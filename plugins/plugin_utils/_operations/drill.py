@@ -14,11 +14,12 @@ from typing import Any
 from .._clouds import CLOUDS, cloud_named
 from .._engines import engine_of, playbook_refusal
 from .._engines.record import Control
+from .._model.networks import StaticNetwork
 from .._reports import page as pages
 from .._reports.statuses import ClusterStatuses, examined_of
 from .._reports.takeover import Occasion, is_electable, is_withdrawn, ready_nodes, refusals, unseen_refusals
 from .._reports.verdict import node_problems
-from . import link_drill
+from . import drill_filters, link_drill
 from .move import PROGRAM, outdated
 
 Answers = Mapping[str, Mapping[str, Any]]
@@ -51,8 +52,14 @@ def drill_plan(
     connections: int = 0,
     server: str = "",
     interface: str = "",
+    networks: Sequence[StaticNetwork] = (),
+    port: int = 0,
 ) -> dict[str, Any]:
-    """Return the plan of a drill, or only `problems` if the drill is refused."""
+    """Return the plan of a drill, or only `problems` if the drill is refused.
+
+    :param networks: those of the routers' VIPs
+    :param port: the server's port for `connections`
+    """
     clusters = sorted({str(hostvars[host]["cloudvip_cluster"]) for host in hosts})
     if len(clusters) > 1:
         return {"problems": [f"expected one cluster, not {', '.join(clusters)}: choose with --limit {clusters[0]}"]}
@@ -66,6 +73,8 @@ def drill_plan(
     flows = flows.replace(",", " ").split() if isinstance(flows, str) else list(flows)
     problems += [f"drill_flows = {flow!r}: expected an IP address" for flow in flows if not _is_address(flow)]
     problems += _connection_problems(connections, server, flows, [*hosts, prober])
+    valid = list(filter(_is_address, flows))
+    problems += drill_filters.problems(networks, valid, flows[0] if connections and flows else "", port)
     cluster = _cluster(hosts, hostvars, answers)
     cluster.add_examined(examined_of(hosts, hostvars))
     statuses = cluster.statuses
@@ -109,6 +118,7 @@ def drill_plan(
             **dict.fromkeys(flows, f"{prober} →"),
         },
         **({"connections": {"count": connections, "address": flows[0]}} if connections else {}),
+        "filters": drill_filters.hint(networks, valid),
         "services": _services(statuses[holder]),
         "has_cib": control.has_cib,
         **(_link_fault(interface) if kind == "link" else _fault(kind, control, group)),

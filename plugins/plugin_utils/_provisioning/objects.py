@@ -17,7 +17,7 @@ from .._clouds import CLOUDS
 from .._clouds.record import Data
 from .._engines import engine_of, traffic_of
 from .._model import complete
-from .._security import notices
+from .._security import local_ports, notices
 from .._security.links import SecurityView, describe
 
 Result = dict[str, Any]
@@ -78,6 +78,10 @@ class CloudRequest:
             "settings": self.settings,
         }
 
+    def guarded_view(self, view: SecurityView) -> SecurityView:
+        """Return the view, or an empty one if the user manages all security rules, also those for `ports`."""
+        return view if self.settings.get("security", True) else SecurityView()
+
     @property
     def fingerprint(self) -> str:
         """A hash of the desired state, without the cloud objects that the steps add to the model."""
@@ -118,7 +122,12 @@ class CloudObjects:
     def examine(self) -> Result:
         """Return in `lacks` the objects that are missing for clients or for a failover, and the `security` rules."""
         found = self._call("examine", read_only=True)
-        return {**found, "security": describe(self.request.model, self.request.facts, found["security"])}
+        model, facts = self.request.model, self.request.facts
+        security = describe(model, facts, found["security"])
+        findings = [[text, ""] for text in model.get("split_paths", ())]
+        outdated = local_ports.outdated(model, facts, self.request.guarded_view(SecurityView.of(security)))
+        findings += [[each.text, each.remedy] for each in outdated]
+        return {**found, "security": {**security, "findings": findings}}
 
     def plan_cloud_objects(self) -> Result:
         """Refuse everything that cannot work, and return in `pending` the phases that have work."""
@@ -180,13 +189,14 @@ def _outcome(request: CloudRequest, result: Result, earlier: Data) -> Result:
     found = {key: value for key, value in result.items() if key not in (*_OF_MODULE, "security")}
     security = describe(request.model, request.facts, result["security"]) if "security" in result else {}
     view = SecurityView.of(security)
+    model = local_ports.with_local_ports(request.model, request.facts, request.guarded_view(view))
     return {
         **{key: value for key, value in result.items() if key in _OF_MODULE},
         "vips": found["vips"],
         "fingerprint": request.fingerprint,
         "found": found,
         "has_routers": all(fact.get("site", {}).get("router") for fact in request.facts.values()),
-        "completed_model": complete(*CLOUDS[request.cloud].of_vips(request.model, found)),
+        "completed_model": complete(*CLOUDS[request.cloud].of_vips(model, found)),
         "new": new,
         "brought": brought,
         "examined": {"security": security, "public": result["public"]},
@@ -197,7 +207,7 @@ def _outcome(request: CloudRequest, result: Result, earlier: Data) -> Result:
             *_unlisted(request.model, found["unlisted"]),
             *(() if request.settings.get("security", True) else notices.rules_to_add(request.model)),
             *notices.new_customers(request.model, request.facts, view),
-            *notices.ports_beyond_routers(request.facts, view),
+            *local_ports.notice(request.model, request.facts, request.guarded_view(view)),
         ],
     }
 

@@ -17,7 +17,7 @@ from .._security.route_tables import own_tables
 from .._security.routers import Router
 from .._security.servers import LinkClients
 from .._security.tracking import needs_tracking
-from .._security.traffic import EVERYONE, TCP, UDP, WITH_PORTS, ConnectionSet, between
+from .._security.traffic import EVERYONE, TCP, UDP, WITH_PORTS, ConnectionSet, covering
 from .._security.wording import PEERS, advice, listed, with_sets
 from .statuses import ClusterStatuses, Status
 
@@ -88,6 +88,7 @@ def unreachable_services(cluster: ClusterStatuses) -> Iterator[RuleFinding]:
 def defects(cluster: ClusterStatuses) -> Iterator[RuleFinding]:
     """Yield the other faults of the security rules and route tables, which cost only some connections."""
     view = cluster.security
+    yield from view.findings
     for holder, group in _held(cluster):
         # If a run would restore the cluster's own group, a rule of the user's is the wrong remedy.
         if not cluster.cloud_problems:
@@ -100,6 +101,7 @@ def defects(cluster: ClusterStatuses) -> Iterator[RuleFinding]:
             yield from (each for each in _compared(cluster, group, holder, (node, holder)) if each.is_certain)
         yield from own_tables(view, group)
         router = Router(view, holder)
+        yield from router.refuses_declared(group)
         yield from router.lacks_address_pairs(group)
         if group == view.synced_group:
             yield from needs_tracking(router, _local(cluster.statuses[holder]))
@@ -140,7 +142,10 @@ def _clients(view: SecurityView, status: Status, group: str, link: Link, node: s
     forwarded, possible = ConnectionSet(), possible - _local(status)
     if is_routing and link.is_routed:
         router = Router(view, node)
-        forwarded = between(router.known(link, direction) or [EVERYONE[4]]) & router.onwards(link, direction)
+        far = covering(router.known(link, direction) or [EVERYONE[4]])
+        forwarded = far & router.onwards(link, direction)
+        forwarded = forwarded - (router.beyond(link) - router.passable(link, direction)) if link.filters else forwarded
+        possible |= router.declared(link, direction)
         possible |= router.named(link, direction) - view.own
     certain = (served - view.own) | (forwarded & possible)
     return LinkClients(certain, certain | possible, served | forwarded)

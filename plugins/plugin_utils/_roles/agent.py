@@ -14,6 +14,7 @@ from .._agent.site import service_tests
 from .._agent.trial import ACTIVE_CONFIG
 from .._base.action import Action
 from .._base.sealing import unsealed_model
+from .._base.values import nice_json
 from .._clouds import cloud_of
 from .._inventory.inputs import facts_of
 from .role import Result, RolePlanner, file_differs
@@ -51,7 +52,9 @@ class AgentPlanner(RolePlanner):
         gets_ocid_rules = model["router"] and any(each.get("needs_ocid") for each in fact["vnics"])
         return {
             **plan.features(model, fact, task.variable),
-            "config": config,
+            # Ansible visits every value of a registered result for every task, and a router has thousands of networks.
+            "config": {key: value for key, value in config.items() if key not in ("routing", "site")},
+            "config_json": nice_json(config),
             "needs_timer": bool(
                 config["interfaces"] or config["shared_interfaces"] or "mtus" in config or gets_ocid_rules
             ),

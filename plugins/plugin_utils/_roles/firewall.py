@@ -55,6 +55,11 @@ class FirewallPlanner(RolePlanner):
         task, provider, plan = self.task, self.input("provider"), self._opening(keep_open)
         if provider == "firewalld" and not plan["firewalld_runs"]:
             self._refuse_ordering_cycle()
+        has_firewalld = plan["firewalld_runs"] or provider == "firewalld"
+        if has_firewalld and (split := self.model.get("asymmetric_paths")):
+            raise RefusalError(
+                "\n- ".join(["firewalld drops the answers to connections that it has not seen.", *split])
+            )
         routed = [] if plan["forwards_all"] else plan["interfaces"]
         admitted = {key: plan[key] for key in ("peers", "services", "ports")}
         admitted |= {"forward": plan["router"], "interfaces": routed}
@@ -120,6 +125,6 @@ class FirewallPlanner(RolePlanner):
 def refuse_conflicting_rules(task: Action, model: Model) -> None:
     """Refuse new openings that the owner's rules forbid, before the cloud is changed. The survey checks the rest."""
     stored, wanted = task.variables["ansible_facts"]["cloudvip_vnic"].get("site") or {}, site(model, task.node)
-    if any(stored.get(key) != wanted.get(key) for key in _OPENED_BY):
+    if "asymmetric_paths" in model or any(stored.get(key) != wanted.get(key) for key in _OPENED_BY):
         task.load_role(FirewallPlanner.name)
         FirewallPlanner(task).final_plan()

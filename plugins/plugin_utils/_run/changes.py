@@ -9,10 +9,19 @@ from typing import Any
 
 from ...module_utils._sealed import sealed_checks
 from .._agent.network import taken_over
-from .._agent.site import ocf_services, routing_summary, service_digests, vip_mtus, vip_ports
+from .._agent.site import (
+    customer_keys,
+    ocf_services,
+    parse_customer_keys,
+    routing_summary,
+    service_digests,
+    vip_mtus,
+    vip_ports,
+)
 from .._base.types import Model
 from .._engines import engine_of
 from .._model.absence import is_same_machine
+from .._model.networks import all_networks, known_as
 from .new_address import old_address
 
 Data = Mapping[str, Any]
@@ -112,6 +121,7 @@ def _settings(model: Model, facts: Data) -> Iterator[str]:
     if "groups" in site:
         yield from _listed("VIP group", site["groups"], (group["name"] for group in model["groups"]))
     yield from _routing(site.get("behind") or routing_summary({}), routing_summary(model))
+    yield from _customers(site, model)
     units = [service["unit"] for service in model.get("services", ()) if service["unit"]]
     yield from _listed("service", [*site.get("units", ()), *site.get("agents", ())], [*units, *ocf_services(model)])
     yield from _service_settings(site.get("services", ()), service_digests(model))
@@ -160,6 +170,17 @@ def _routing(had: Data, wanted: Data) -> Iterator[str]:
         yield from (
             f"{name} of {line}" for line in _listed("VIP", had[key], wanted[key], "switched on", "switched off")
         )
+
+
+def _customers(site: Data, model: Model) -> Iterator[str]:
+    """Yield a line for the networks that stay, and get other filters. A new mapping shows as a new network."""
+    had, wanted = map(parse_customer_keys, (site.get("customers", ""), customer_keys(model)))
+    known = set(site.get("behind", {}).get("networks", ()))
+    staying = ((vip, each) for vip, each in all_networks(model) if f"{known_as(each)} of {each['name']}" in known)
+    names = {f"{vip} {each['destination']}": each["name"] for vip, each in staying}
+    yield from _listed(
+        "filter", (), (f"of {name}" for key, name in names.items() if had.get(key) != wanted.get(key)), "changed"
+    )
 
 
 def _by_name(entries: Iterable[Data]) -> dict[str, Data]:

@@ -115,7 +115,7 @@ class ClusterInputs:
         if names := former_names(model, facts):
             return {}, [clusters.renamed(model["cluster"], name) for name in names]
         omitted = omissions(model, self._task.variable("node_vips"), settings, partial(self._is_written, settings))
-        omitted += unnamed_forwarding(model, settings)
+        omitted += [*unnamed_forwarding(model, settings), *model.get("split_paths", ())]
         omitted += cloud_of(model).excess_fencing(settings, self._task.variable)
         return {"model": sealed_model(model), "site_changes": site_changes(model, facts), "omissions": omitted}, []
 

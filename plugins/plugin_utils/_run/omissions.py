@@ -15,11 +15,12 @@ from typing import Any
 
 from ...module_utils._secrets import masked
 from .._agent.generation import own_generation
-from .._agent.site import service_digests
+from .._agent.site import parse_customer_keys, service_digests
 from .._base.problems import Problems
 from .._base.settings import Settings
 from .._base.types import Model
 from .._clouds import cloud_of
+from .._model.filters import ALL, EVERYONE, PEER_KEYS
 from .._model.vips import VipEntry, parse_vips
 
 Data = Mapping[str, Any]
@@ -43,6 +44,7 @@ def omissions(model: Model, raw_vips: object, settings: Settings, is_written: Is
         found += [_dropped_vip(address, site, vips, bool(cloud_of(model).pods)) for address in dropped]
         found += _dropped_services(model, site)
         found += _switches(site, vips, dropped)
+        found += _customers(site, vips)
         found += _settings(model, site, is_written)
         if not dropped:
             found += _forwarding(model, fact, is_written)
@@ -109,6 +111,33 @@ def _switches(site: Data, vips: Sequence[VipEntry], dropped: Sequence[str]) -> I
                 )
 
 
+def _customers(site: Data, vips: Sequence[VipEntry]) -> Iterator[str]:
+    """Yield a refusal for each network that would stay, and lose its mapping, a filter, or the peers of a rule."""
+    stored = parse_customer_keys(site.get("customers", ""))
+    present = ((vip.address, each) for vip in vips if vip.state == "present" for each in vip.router_settings.networks)
+    for address, network in present:
+        had = stored.get(f"{address} {network.destination}", [])
+        for key, value in (text.partition(" ")[::2] for text in had):
+            if key == "mapped_to" and key not in network.written:
+                yield (
+                    f"{network.label}.{key} is not set: expected a value, because the network is mapped now. Restore "
+                    f"{key}: {value}; or, to end that, write {key}: {network.destination}"
+                )
+            elif not value and key not in network.written:
+                yield (
+                    f"{network.label}.{key} is not set: expected a value, because the routers filter these connections "
+                    f"now. Restore it; or, to let all pass, write {key}: {ALL}"
+                )
+        for key, rule in ((key, rule) for key, rules in network.filters.items() for rule in rules if not rule.peer):
+            start, end = f"{key} {rule.protocol}/{rule.ports} ", PEER_KEYS[key]
+            peers = [text.removeprefix(start) for text in had if text.startswith(start)]
+            if peers and EVERYONE not in peers:
+                yield (
+                    f"{network.label}.{key} lacks `{end}` for {rule.ports or rule.protocol}: expected a value, "
+                    f"because it has one now. Restore {end}: [{', '.join(peers)}]; or write {end}: {EVERYONE}"
+                )
+
+
 def _settings(model: Model, site: Data, is_written: IsWritten) -> Iterator[str]:
     for node in model["nodes"]:
         had, wanted = (_guarded(each, node) for each in (site, model))
@@ -127,7 +156,7 @@ def _guarded(values: Data, node: str) -> dict[str, str]:
 def _forwarding(model: Model, fact: Data, is_written: IsWritten) -> Iterator[str]:
     """Yield a refusal if routers would stop forwarding, although the inventory has removed no VIP, route or network."""
     site = fact.get("site") or {}
-    if not site.get("router") or model["router"] or site.get("has_routes") or "behind" in site:
+    if not site.get("router") or model["router"] or site.get("has_routes") or any(site.get("behind", {}).values()):
         return
     is_wanted = model["forwarding"] == "none" and is_written("forwarding", model["nodes"][0])
     if not is_wanted and not any(vip["address"] in fact["vips"] for vip in model["absent"]):

@@ -17,6 +17,7 @@ from .._base.types import Model
 from .._base.values import format_value
 from .._clouds import cloud_of
 from .._inventory.inputs import facts_of
+from .._model import present_vips
 from .._operations import handover, maintenance, move, removal, update
 from .._operations.drill import REFUSED, drill_plan, drill_result
 from .._reports import history
@@ -130,6 +131,7 @@ def plan_drill(
     connections: int = 0,
     server: str = "",
     interface: str = "",
+    port: int = 0,
 ) -> Result:
     """Return the plan of a failover drill, with a random `token` that identifies its pings. Refuse an unsafe drill."""
     known = {
@@ -139,7 +141,11 @@ def plan_drill(
         }
         for node in nodes
     }
-    plan = drill_plan(nodes, known, "answer", kind, group, prober, flows, connections, server, interface)
+    vips = present_vips(task.hostvars[nodes[0]], "", nodes) if flows else []
+    networks = [network for vip in vips for network in vip.router_settings.networks]
+    plan = drill_plan(
+        nodes, known, "answer", kind, group, prober, flows, connections, server, interface, networks, port
+    )
     if problems := plan.pop("problems"):
         raise RefusalError("\n- ".join([REFUSED, *problems]))
     become = {host: task.becomes_on(host) for host in (prober, server) if host}

@@ -4,21 +4,27 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from functools import cached_property
 from ipaddress import ip_network
 from typing import Any, NamedTuple
 
 from ...module_utils._cloud.rule_sets import Rule, RuleSet
 from ...module_utils._peers import ALL_TRAFFIC, PCS
 from ...module_utils._security_rules import parse_ports, protocol_number
-from .._base.types import Model, ModelVip
-from .admission import CLIENT_PORTS, EGRESS, OPPOSITE, requests_of
-from .traffic import EVERYONE, ICMP, TCP, UDP, ConnectionSet, between
+from .._base.types import Model, ModelNetwork, ModelVip
+from .._model.networks import mappings, networks_of
+from .admission import CLIENT_PORTS, EGRESS, INGRESS, OPPOSITE, requests_of
+from .traffic import EVERYONE, ICMP, TCP, UDP, ConnectionSet, between, covering
 
 Data = Mapping[str, Any]
 
 _ICMPV6 = 58
+_FOR_PORTS = re.compile("cloudvip-.+-ports-.+")
+# The filter of a network that decides on the connections whose first packet passes its POD in this direction.
+FILTERS = {EGRESS: "inbound", INGRESS: "outbound"}
 # Administrators and the nodes themselves use these, so a rule for them says nothing about clients. The manuals of
 # Pacemaker clusters also open the ports of its remote nodes, quorum device, booth and lock manager.
 NOT_FOR_CLIENTS = ConnectionSet.union(
@@ -73,6 +79,23 @@ class NodeInterface(NamedTuple):
         """The lists and groups whose rules are known."""
         return tuple(each for each in self.sets if not each.problem)
 
+    @property
+    def forwarding_sets(self) -> tuple[RuleSet, ...]:
+        """The lists and groups without that of the VIPs' `ports`, whose traffic a router does not forward."""
+        return tuple(each for each in self.sets if not _FOR_PORTS.fullmatch(each.name))
+
+
+class Filter(NamedTuple):
+    """The rules that some networks of a link share for one direction.
+
+    :param names: keys of the link's `networks`
+    :param rules: in the direction of the link, with the far end on the router's other side as their peer
+    """
+
+    direction: str
+    names: Sequence[str]
+    rules: Sequence[Rule]
+
 
 @dataclass(frozen=True, eq=False)
 class Link:
@@ -82,6 +105,8 @@ class Link:
 
     :param subnets: the VIPs' IPv4 subnets
     :param networks: the destination of each of the VIPs' `networks`, by a name for messages
+    :param mapped: the addresses by which the other links know a network, by its destination
+    :param filtered: the networks with equal rules, as `direction`, `names` and `rules`
     :param routes: the destinations of the cloud's routes that lead to the VIPs
     """
 
@@ -90,6 +115,8 @@ class Link:
     interfaces: Mapping[str, NodeInterface]
     subnets: Sequence[str]
     networks: Mapping[str, str]
+    mapped: Mapping[str, str]
+    filtered: Sequence[Data]
     routes: Sequence[str]
     is_first: bool
     is_routed: bool
@@ -100,6 +127,30 @@ class Link:
     def everyone(self) -> ConnectionSet:
         """All connections with the IP versions of the VIPs."""
         return between({EVERYONE[ip_network(vip["address"]).version] for vip in self.vips})
+
+    @property
+    def known_networks(self) -> list[str]:
+        """The `networks` as the other links know them."""
+        return [self.mapped.get(each, each) for each in self.networks.values()]
+
+    @cached_property
+    def filters(self) -> list[Filter]:
+        """The keys `inbound` and `outbound` of the `networks`."""
+        return [
+            Filter(
+                each["direction"],
+                each["names"],
+                [
+                    Rule(each["direction"], protocol_number(p), peer, parse_ports(ports))
+                    for p, ports, peer in each["rules"]
+                ],
+            )
+            for each in self.filtered
+        ]
+
+    def covering(self, names: Iterable[str]) -> ConnectionSet:
+        """Return all connections with the networks that have these keys in `networks`."""
+        return covering(self.networks[name] for name in names)
 
     @property
     def is_nat_gateway(self) -> bool:
@@ -120,6 +171,7 @@ class SecurityView:
     :param needs_stateless: see `security_view` of the modules
     :param own: the connections with the nodes themselves
     :param route_tables: see `security_view` of the modules
+    :param findings: the faults that only the inventory and the nodes' configuration show
     """
 
     links: Sequence[Link] = ()
@@ -127,6 +179,7 @@ class SecurityView:
     needs_stateless: bool = False
     own: ConnectionSet = field(default_factory=ConnectionSet)
     route_tables: Mapping[str, str] = field(default_factory=dict)
+    findings: Sequence[RuleFinding] = ()
 
     @classmethod
     def of(cls, data: Data) -> SecurityView:
@@ -147,7 +200,8 @@ class SecurityView:
 
         links = [Link(**{**link, "interfaces": {i.node: i for i in interfaces(link)}}) for link in data["links"]]
         own = between(each.address for link in links for each in link.interfaces.values())
-        return cls(links, data["synced_group"], data["needs_stateless"], own, tables)
+        findings = [RuleFinding(*each) for each in data.get("findings", ())]
+        return cls(links, data["synced_group"], data["needs_stateless"], own, tables, findings)
 
     def declares_routing(self, group: str) -> bool:
         """Return whether the inventory says what a VIP group forwards. VIPs in several subnets only suggest that."""
@@ -186,20 +240,36 @@ def _link(model: Model, vips: Sequence[ModelVip], first: Mapping[str, list[str]]
     """Return the fields of a `Link`, with the ID, the name and the address of each interface."""
     bindings = vips[0]["bindings"] if vips else {}
     interfaces = {node: [b["vnic_id"], b["interface"], b["primary"]] for node, b in bindings.items()} or dict(first)
-    addresses, ipv4 = {vip["address"] for vip in vips}, [vip for vip in vips if ":" not in vip["address"]]
-    settings = [each for each in model.get("routing", {}).get("subnets", ()) if each["vip"] in addresses]
+    own, ipv4 = {vip["address"] for vip in vips}, [vip for vip in vips if ":" not in vip["address"]]
+    settings = [each for each in model.get("routing", {}).get("subnets", ()) if each["vip"] in own]
+    networks = {f"{n['name']} ({n['destination']})": n for _vip, n in networks_of(settings)}
     return {
         "group": vips[0]["group"] if vips else "",
         "vips": [{"name": vip["name"], "address": vip["address"], "ports": vip.get("ports", [])} for vip in vips],
         "interfaces": interfaces,
         "subnets": _unique(str(ip_network((vip["address"], vip["prefix"]), strict=False)) for vip in ipv4),
-        "networks": {f"{n['name']} ({n['destination']})": n["destination"] for s in settings for n in s["networks"]},
+        "networks": {name: network["destination"] for name, network in networks.items()},
+        "mapped": mappings(model, own),
+        "filtered": _filtered(networks),
         "routes": _unique(route["destination"] for vip in vips for route in vip["routes"]),
         "is_first": any(interfaces[node][0] == first[node][0] for node in first if node in interfaces),
         "is_routed": not vips or bool(model["router"] and ipv4 and vips[0]["group"] in model.get("routed_groups", ())),
         "is_isolated": any(each["isolated"] for each in settings),
         "has_snat": any(each["snat"] for each in settings),
     }
+
+
+def _filtered(networks: Mapping[str, ModelNetwork]) -> list[Data]:
+    """Return the field `filtered` of a `Link`. Of thousands of customers, most have the same rules."""
+    found: dict[tuple[str, tuple[tuple[str, str, str], ...]], list[str]] = {}
+    for name, network in networks.items():
+        for direction, rules in ((EGRESS, network.get("inbound")), (INGRESS, network.get("outbound"))):
+            if rules is not None:
+                key = direction, tuple((rule["protocol"], rule["ports"], rule["peer"]) for rule in rules)
+                found.setdefault(key, []).append(name)
+    return [
+        {"direction": way, "names": names, "rules": list(map(list, rules))} for (way, rules), names in found.items()
+    ]
 
 
 def rules_for_ports(vip: Data) -> list[Rule]:

@@ -9,7 +9,8 @@ from collections.abc import Iterator, Mapping
 from .._base.types import Model
 from .links import Data, SecurityView, rules_for_ports
 from .routers import Router
-from .wording import listed, rule_text, traffic_text
+from .traffic import ConnectionSet, between, collapsed
+from .wording import listed, rule_text
 
 
 def new_customers(model: Model, facts: Mapping[str, Data], view: SecurityView) -> Iterator[str]:
@@ -21,20 +22,18 @@ def new_customers(model: Model, facts: Mapping[str, Data], view: SecurityView) -
     behind = (fact.get("site", {}).get("behind", {}) for fact in facts.values())
     had_networks = {text.split()[0] for each in behind for text in each.get("networks", ())}
     vips = {vip["address"] for link in view.links for vip in link.vips} - had_vips
-    networks = {network for link in view.links for network in link.networks.values()} - had_networks
+    networks = {network for link in view.links for network in link.known_networks} - had_networks
     for finding in Router(view, model["nodes"][0]).unserved_customers(vips, networks):
         yield f"Notice: {finding.text}. If that is not intended:"
         yield from (f"  -> {step}" for step in finding.remedy.splitlines())
-
-
-def ports_beyond_routers(facts: Mapping[str, Data], view: SecurityView) -> Iterator[str]:
-    """Yield a notice for each router's VIP that gets a new entry in `ports`. facts: see `new_customers`."""
-    had = [port for fact in facts.values() for port in fact.get("site", {}).get("ports", ())]
-    for vip in (vip for link in view.links if link.is_routed for vip in link.vips):
-        if new := [port for port in vip["ports"] if {"address": vip["address"], **port} not in had]:
+    for link in view.links:
+        # Terraform may have the route, but hardly beside routes in the inventory.
+        routes = between(route for other in view.links if not other.networks for route in other.routes)
+        unrouted = between(networks.intersection(link.mapped.values())) - routes if routes else ConnectionSet()
+        if unrouted:
             yield (
-                f"Notice: the cloud's rules name no destination, so the ports of VIP {vip['name']} also admit "
-                f"{listed(map(traffic_text, rules_for_ports({'ports': new})))} to the hosts beyond the routers."
+                f"Notice: no entry of `routes` leads {listed(collapsed(box[1] for box in unrouted.boxes))} to the "
+                "routers. Clients reach a network with `mapped_to` only at those addresses."
             )
 
 

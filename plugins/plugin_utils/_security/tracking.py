@@ -67,7 +67,7 @@ def needs_tracking(router: Router, local: ConnectionSet) -> Iterator[RuleFinding
 
 def _tracked(router: Router, link: Link, way: str, ignored: ConnectionSet) -> Iterator[_Tracked]:
     """Yield the traffic that passes both this link and another today, and that no stateless rule saves here."""
-    sets, far = link.interfaces[router.node].sets, router.beyond(link)
+    sets, far = link.interfaces[router.node].sets, router.passable(link, way)
     # The internet's answers come from no member of a group. A prefix list may have any address.
     is_nat = link.is_nat_gateway and way == EGRESS
     answering = only(sets, lambda rule: not (is_nat and names_group(rule)) or rule.peer.startswith("pl-"))
@@ -79,9 +79,13 @@ def _tracked(router: Router, link: Link, way: str, ignored: ConnectionSet) -> It
     )
     every = dict.fromkeys(each.sets for each in link.interfaces.values())
     passing = reduce(and_, (admitted(each, way, port).surely for each in every for port in CLIENT_PORTS))
+    ports_onwards = router.onwards(link, way) & _SERVER_PORTS
+    # This is quick, unlike the look at each of thousands of customers.
+    if not (ports_onwards - saved - ignored) & far:
+        return
     for peer in _peers(router, link, way):
         network = between([peer if "/" in peer else EVERYONE[4]])
-        ports = (router.onwards(link, way) & _SERVER_PORTS) - (network - passing).for_any_address()
+        ports = ports_onwards - (network - passing).for_any_address()
         # Of a route's destination or of an unknown network, only a part may be in use.
         is_vague = "/" not in peer or (way == EGRESS and link.is_first and not is_nat)
         unsaved, unanswered = (

@@ -4,9 +4,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from bisect import bisect_left
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from functools import cache
+from functools import cache, cached_property
 from ipaddress import IPv4Address, IPv6Address, ip_network, summarize_address_range
 
 # A range of numbers, with both ends.
@@ -21,6 +22,7 @@ EVERYONE = {4: "0.0.0.0/0", 6: "::/0"}
 # IPv6 addresses are numbered after the IPv4 addresses.
 _FIRST_IPV6 = 2**32
 _ALL_ADDRESSES: Span = (0, _FIRST_IPV6 + 2**128 - 1)
+_FEW = 16
 
 
 @cache
@@ -64,11 +66,35 @@ class ConnectionSet:
         return ConnectionSet.union((self, other))
 
     def __and__(self, other: ConnectionSet) -> ConnectionSet:
-        common = (_common(one, two) for one in self.boxes for two in other.boxes)
+        if len(self.boxes) <= len(other.boxes):
+            pairs = [(one, two) for one, box in enumerate(self.boxes) for two in other.near(box)]
+        else:
+            pairs = sorted((one, two) for two, box in enumerate(other.boxes) for one in self.near(box))
+        common = (_common(self.boxes[one], other.boxes[two]) for one, two in pairs)
         return ConnectionSet(tuple(dict.fromkeys(filter(None, common))))
 
     def __sub__(self, other: ConnectionSet) -> ConnectionSet:
-        return ConnectionSet(tuple(rest for box in self.boxes for rest in _without(box, other.boxes)))
+        rests = (_without(box, map(other.boxes.__getitem__, other.near(box))) for box in self.boxes)
+        return ConnectionSet(tuple(box for rest in rests for box in rest))
+
+    def near(self, box: Box) -> Sequence[int]:
+        """Return the positions of at least those boxes that share addresses with one. A set may have thousands."""
+        if len(self.boxes) < _FEW:
+            return range(len(self.boxes))
+        low, high = box[1]
+        found = (
+            starts[bisect_left(starts, (low - width, 0)) : bisect_left(starts, (high + 1, 0))]
+            for width, starts in self._by_width.items()
+        )
+        return sorted(position for some in found for _start, position in some)
+
+    @cached_property
+    def _by_width(self) -> dict[int, list[tuple[int, int]]]:
+        """The sorted first addresses and the positions of the boxes, by a power of two that exceeds their width."""
+        found: dict[int, list[tuple[int, int]]] = {}
+        for position, (_protocols, (low, high), _ports) in enumerate(self.boxes):
+            found.setdefault(1 << (high - low).bit_length(), []).append((low, position))
+        return {width: sorted(starts) for width, starts in found.items()}
 
     def for_any_address(self) -> ConnectionSet:
         """Return the connections with the same protocols and ports, whatever their far end is."""
@@ -79,8 +105,12 @@ class ConnectionSet:
 
 def port_ranges(traffic: ConnectionSet, protocol: int) -> list[Span]:
     """Return the ports of one protocol that occur in the traffic, as few ranges as possible."""
+    return _merged(box[2] for box in (traffic & ConnectionSet.of(protocol)).boxes)
+
+
+def _merged(spans: Iterable[Span]) -> list[Span]:
     merged: list[Span] = []
-    for low, high in sorted(box[2] for box in (traffic & ConnectionSet.of(protocol)).boxes):
+    for low, high in sorted(spans):
         if merged and low <= merged[-1][1] + 1:
             low, high = merged[-1][0], max(high, merged.pop()[1])
         merged.append((low, high))
@@ -90,6 +120,37 @@ def port_ranges(traffic: ConnectionSet, protocol: int) -> list[Span]:
 def between(networks: Iterable[str]) -> ConnectionSet:
     """Return all connections whose far end is in one of the networks."""
     return ConnectionSet.union(ConnectionSet.of(network=network) for network in networks)
+
+
+def as_known(traffic: ConnectionSet, mapped: Mapping[str, str]) -> ConnectionSet:
+    """Return the traffic on an interface as a router sees it. `mapped` has its networks' new addresses by the real."""
+    moved = []
+    for real, known in mapped.items():
+        shift = addresses(known)[0] - addresses(real)[0]
+        moved += [
+            (kind, (low + shift, high + shift), ports) for kind, (low, high), ports in (traffic & between([real])).boxes
+        ]
+    return (traffic - between(mapped.values())) | ConnectionSet(tuple(moved))
+
+
+def known_networks(network: str, mapped: Mapping[str, str]) -> list[str]:
+    """Return the networks as which a router sees the clients in one network. `mapped`: see `as_known`."""
+    if not mapped or network == EVERYONE[4] or ":" in network:
+        return [network]
+    # A wider network also has clients on other interfaces, which keep their addresses.
+    own = between([network])
+    moved = as_known(own, mapped) & between(mapped.values())
+    return collapsed(box[1] for box in (moved | own if own - between(mapped) else moved).boxes)
+
+
+def covering(networks: Iterable[str]) -> ConnectionSet:
+    """Return the same as `between`, with neighbouring networks joined."""
+    return ConnectionSet(tuple((ALL_PROTOCOLS, span, ALL_PORTS) for span in _merged(map(addresses, networks))))
+
+
+def collapsed(spans: Iterable[Span]) -> list[str]:
+    """Return as few networks as possible that have exactly these IPv4 addresses."""
+    return [str(each) for span in _merged(spans) for each in summarize_address_range(*map(IPv4Address, span))]
 
 
 WITH_PORTS = ConnectionSet.of(TCP) | ConnectionSet.of(UDP)

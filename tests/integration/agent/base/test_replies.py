@@ -161,7 +161,7 @@ class Router:
             }
             for name in interfaces
         ]
-        routing = {"subnets": [{"networks": [{"destination": "172.16.1.0/24"}]}]}
+        routing = {"subnets": [{"vip": "", "networks": '[{"destination": "172.16.1.0/24"}]'}]}
         model = {"cloud": "oci", "router": True, "groups": [{"vips": vips}], "routing": routing}
         config = {"version": 1, "cloud": "none", "groups": {}, **configured_interfaces(model, "n1", PORTS)}
         for interface in config["interfaces"]:

@@ -9,6 +9,7 @@ import pytest
 import yaml
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory import role_inputs
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.networks import all_networks, networks_of
 
 from tests.unit.plugins.properties.inventories import SUBNETS, Nodes
 
@@ -33,6 +34,9 @@ def draw_vip(draw, subnet, host, is_router, cloud):
     vip |= some(draw, ports=[{"port": 53, "protocol": "udp", "from": "10.0.0.0/8"}, {"port": 80, "from": "0.0.0.0/0"}])
     if is_router and host == 50:
         vip |= some(draw, snat=True, networks=[{"name": f"net{subnet}", "destination": f"172.16.{subnet}.0/24"}])
+        for network in vip.get("networks", ()):
+            network |= some(draw, mapped_to=f"100.64.{subnet}.0/24", inbound=[{"port": 80, "from": "10.0.0.0/8"}])
+            network |= some(draw, outbound=[])
         vip |= some(draw, isolated=True) if subnet else {}
         route = {"route_table_id": "ocid1.routetable.a", "destination": f"172.17.{subnet}.0/24"}
         vip |= some(draw, routes=[route]) if cloud == "oci" else {}
@@ -105,8 +109,19 @@ def outcome(model, is_free):
         "forwarding": forwarding,
         "ports": {vip["address"]: vip.get("ports") for vip in vips},
         "routes": {vip["address"]: vip["routes"] for vip in vips},
-        "networks": {each["destination"] for subnet in subnets for each in subnet["networks"]},
+        "networks": {each["destination"] for _vip, each in networks_of(subnets)},
     }
+
+
+def opened(running, planned):
+    """Yield each network that stays, and loses its mapping or admits more."""
+    had, wanted = ({n["name"]: n for _vip, n in all_networks(model)} for model in (running, planned))
+    for name, before, after in ((name, had[name], wanted[name]) for name in had.keys() & wanted.keys()):
+        if before.get("mapped_to") != after.get("mapped_to"):
+            yield f"{name} is no longer mapped"
+        for key in {"inbound", "outbound"} & before.keys():
+            if key not in after or any(rule not in before[key] for rule in after[key]):
+                yield f"{key} of {name} admits more"
 
 
 @pytest.mark.parametrize("seed", SEEDS)
@@ -119,7 +134,9 @@ def test_no_dropped_emptied_or_repeated_line_changes_what_is_served_or_closed(se
 
     for damage, lines, is_free in damaged(text.splitlines()):
         with contextlib.suppress(RefusalError, yaml.YAMLError):
-            before, after = outcome(running, is_free), outcome(nodes.plan("\n".join(lines)), is_free)
+            planned = nodes.plan("\n".join(lines))
+            before, after = outcome(running, is_free), outcome(planned, is_free)
             harm += [f"{damage}: {key} {before[key]} -> {after[key]}" for key in before if before[key] != after[key]]
+            harm += [f"{damage}: {text}" for text in opened(running, planned)]
 
     assert not harm, "\n".join([text, *harm])

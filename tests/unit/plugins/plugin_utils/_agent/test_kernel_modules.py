@@ -33,7 +33,7 @@ def ask(tmp_path, monkeypatch):
         return {"stdout": subprocess.run(argv, env=environment, capture_output=True, text=True, check=True).stdout}
 
     def preflight(snat=False, synced_group=""):
-        routing = {"subnets": [{"snat": snat, "isolated": True}], "synced_group": synced_group}
+        routing = {"subnets": [{"snat": snat, "isolated": True, "networks": ""}], "synced_group": synced_group}
         _kernel(SimpleNamespace(node="vr1", command=command), {"routing": routing})
 
     return preflight

@@ -86,7 +86,7 @@ def test_a_single_vip_with_customer_networks_behind_it_makes_the_cluster_a_route
         ({"networks": [{**CUSTOMER, "via": "10.0.0.9"}]}, "a router in 10.1.0.0/24"),
         ({"networks": [{**CUSTOMER, "via": "10.1.0.100"}]}, "not one of this cluster"),
         ({"networks": [{**CUSTOMER, "via": "gateway"}]}, "the IPv4 address of a router"),
-        ({"networks": [CUSTOMER] * 2001}, "expected at most 2000"),
+        ({"networks": [CUSTOMER] * 2501}, "expected at most 2500"),
         ({"snat": "10.1.0.100"}, "snat = '10.1.0.100': expected true or false"),
         ({"address": "2001:db8::5/64", "snat": True}, "routers forward only IPv4"),
         ({"address": "10.0.0.101/24", "isolated": True}, "eth0 is the nodes' primary interface"),

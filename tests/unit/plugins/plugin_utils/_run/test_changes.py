@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import json
 from typing import Any
 
 import pytest
@@ -72,7 +73,7 @@ def test_the_summary_of_a_later_run_lists_each_change_once_for_all_nodes(
 
 def routers(*networks: tuple[str, str], snat: bool = False, isolated: bool = False) -> dict[str, Any]:
     entries = [{"name": name, "destination": destination} for name, destination in networks]
-    subnet = {"vip": "192.0.2.50", "snat": snat, "isolated": isolated, "networks": entries}
+    subnet = {"vip": "192.0.2.50", "snat": snat, "isolated": isolated, "networks": json.dumps(entries)}
     return {**MODEL, "router": True, "routing": {"subnets": [subnet], "synced_group": ""}}
 
 

@@ -9,16 +9,13 @@ from ansible_collections.cloudvip.ha.plugins.module_utils._cloud.rule_sets impor
     Rule,
     RuleSet,
 )
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.site import vip_ports
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._operations import maintenance, move, update
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._operations.drill import drill_plan
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._operations.removal import removal_plan
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.statuses import ClusterStatuses
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.verdict import judge
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._security import notices
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._security.admission import OPPOSITE
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._security.links import SecurityView
 
 from tests.unit.plugins.plugin_utils._security.cloud import (
     ALL_OUT,
@@ -300,17 +297,6 @@ def test_routers_whose_ports_all_lack_an_address_pair_for_their_networks_are_not
 
     assert cloud.is_well() is is_well
     assert (f"add {CUSTOMER} to the allowed address pairs" in cloud.verdict()) is not is_well
-
-
-def test_a_run_says_once_that_the_ports_of_a_routers_vip_also_open_to_the_hosts_beyond():
-    ports = [{"port": 443, "from": VENDOR}]
-
-    def said(cloud, is_new=True):
-        facts = {"n1": {"site": {"ports": [] if is_new else vip_ports(cloud.model)}}}
-        return "".join(notices.ports_beyond_routers(facts, SecurityView.of(cloud.examined["security"])))
-
-    assert f"admit TCP 443 from {VENDOR} to the hosts beyond" in said(routers(transit={**TRANSIT, "ports": ports}))
-    assert said(routers(transit={**TRANSIT, "ports": ports}), is_new=False) == said(web_server(ports=ports)) == ""
 
 
 # Services

@@ -1,0 +1,103 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# This plugin util is PRIVATE to the collection.
+"""Keep the `ports` of a router's VIPs from opening the hosts beyond the router.
+
+The cloud's rules name no destination. So the routers do not forward what only the cluster's own rules have admitted.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+
+from ...module_utils._security_rules import port_range
+from .._base.types import Model, ModelLocalPort, ModelRouting
+from .admission import INGRESS, Admitted, admitted
+from .links import Data, Link, RuleFinding, SecurityView, matched_by
+from .traffic import EVERYONE, TCP, UDP, ConnectionSet, Span, as_known, between, collapsed
+from .wording import listed
+
+_PROTOCOLS = {TCP: "tcp", UDP: "udp"}
+
+
+def with_local_ports(model: Model, facts: Mapping[str, Data], view: SecurityView) -> Model:
+    """Return the model with `routing.local_ports`, if there are any.
+
+    :param facts: the fact `cloudvip_vnic` of each node, from before the run has configured the nodes
+    """
+    ports = _wanted(model, facts, view)
+    routing: ModelRouting = {"subnets": [], "synced_group": "", **model.get("routing", {}), "local_ports": ports}
+    return {**model, "routing": routing} if ports else model
+
+
+def outdated(model: Model, facts: Mapping[str, Data], view: SecurityView) -> Iterator[RuleFinding]:
+    """Yield a finding if the nodes have been configured for other security rules than the present ones."""
+    had, wanted = _stored(facts), _wanted(model, facts, view)
+    for ports, text in (
+        ([each for each in wanted if each not in had], "open {} of the hosts beyond the routers too"),
+        ([each for each in had if each not in wanted], "keep the routers from forwarding {}, which your rules admit"),
+    ):
+        if ports:
+            yield RuleFinding(f"the VIPs' `ports` {text.format(_named(ports))}", "run site.yml")
+
+
+def notice(model: Model, facts: Mapping[str, Data], view: SecurityView) -> Iterator[str]:
+    """Yield a notice of the ports that the routers stop forwarding, and of new ones for which that is not possible."""
+    had, wanted = _stored(facts), _wanted(model, facts, view)
+    known = [port for fact in facts.values() for port in fact.get("site", {}).get("ports", ())]
+    was_open = {(port["protocol"], port["ports"]) for port in known} - {(p["protocol"], p["ports"]) for p in had}
+    if closed := [each for each in wanted if (each["protocol"], each["ports"]) in was_open]:
+        yield (
+            f"Notice: the routers no longer forward {_named(closed)} where only the VIPs' `ports` admit it. To forward "
+            "it, add a security rule of your own, and run vips.yml."
+        )
+    for link in _links(model, view):
+        is_new = not {vip["address"] for vip in link.vips} & {port["address"] for port in known}
+        surely, possibly = _by_user(link)
+        if is_new and (matched_by(link.opened) & possibly) - surely:
+            yield (
+                f"Notice: the ports of VIP {listed(vip['name'] for vip in link.vips if vip['ports'])} also admit their "
+                "clients to the hosts beyond the routers. The routers cannot tell these from the clients of your own "
+                "security rules, of which one names a group or cannot be read."
+            )
+
+
+def _links(model: Model, view: SecurityView) -> list[Link]:
+    return [link for link in view.links if model["router"] and link.subnets and link.opened and link.interfaces]
+
+
+def _stored(facts: Mapping[str, Data]) -> list[ModelLocalPort]:
+    return next(filter(None, (fact.get("site", {}).get("local_ports") for fact in facts.values())), [])
+
+
+def _wanted(model: Model, facts: Mapping[str, Data], view: SecurityView) -> list[ModelLocalPort]:
+    found: list[ModelLocalPort] = []
+    for link in _links(model, view):
+        vip = next(vip["address"] for vip in link.vips if ":" not in vip["address"])
+        if any(each.readable != each.sets for each in link.interfaces.values()):
+            # A failed read must neither open a port nor close one.
+            found += [each for each in _stored(facts) if each["vip"] == vip]
+            continue
+        traffic = (matched_by(link.opened) & between([EVERYONE[4]])) - _by_user(link).possibly
+        sources: dict[tuple[int, Span], list[Span]] = {}
+        for (protocol, _last), peers, ports in as_known(traffic, link.mapped).boxes:
+            sources.setdefault((protocol, ports), []).append(peers)
+        found += [
+            {
+                "vip": vip,
+                "protocol": _PROTOCOLS[protocol],
+                "ports": port_range(ports) or "",
+                "sources": collapsed(spans),
+            }
+            for (protocol, ports), spans in sorted(sources.items())
+        ]
+    return found
+
+
+def _by_user(link: Link) -> Admitted:
+    """Return what the user's own rules admit on any node."""
+    every = [admitted(each.forwarding_sets, INGRESS) for each in link.interfaces.values()]
+    return Admitted(*map(ConnectionSet.union, zip(*every, strict=True)))
+
+
+def _named(ports: list[ModelLocalPort]) -> str:
+    return listed(f"{port['protocol'].upper()} {port['ports']}" for port in ports)
