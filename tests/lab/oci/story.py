@@ -19,7 +19,7 @@ from tests.lab.support.recipe import Recipe, topology
 from tests.lab.support.traffic import ask
 from tests.lab.support.web import SERVICE, install_service
 
-VENDOR, VENDOR_NETWORK, CUSTOMER1, CUSTOMER3 = "172.20.136.20", "172.20.136.16/28", "172.16.1.10", "172.16.3.10"
+VENDOR, VENDOR_NETWORK, CUSTOMER1, CUSTOMER3 = "172.20.136.20", "172.20.136.16/28", "172.16.1.10", "100.64.3.10"
 TRANSIT, POD1, POD2, POD3 = "172.20.136.140", "10.0.0.4", "10.0.0.36", "10.0.0.68"
 PLACEHOLDERS = {
     "ADDRESS_OF_VR1": "172.20.136.131",
@@ -125,7 +125,14 @@ _POD_WITH_CUSTOMER = {
     **NEW_POD,
     "subnet_id": ocid("subnet", "pod3"),
     "mtu": 1500,
-    "networks": [{"name": "customer3", "destination": "172.16.3.0/24"}],
+    "networks": [
+        {
+            "name": "customer3",
+            "destination": "172.16.3.0/24",
+            "mapped_to": "100.64.3.0/24",
+            "inbound": [{"port": 7, "protocol": "udp", "from": VENDOR_NETWORK}],
+        }
+    ],
     "routes": [{"route_table_id": ocid("routetable", "customer3"), "destination": VENDOR_NETWORK}],
 }
 WITH_POD = ORACLE.then("oracle-pod", converge=add_the_pod_and_its_rules, cloudvip_pods=[_POD_WITH_CUSTOMER])

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The main job, which CI runs: two routers like Oracle Linux 9 with bare VNICs get a new POD."""
+"""The main job, which CI runs: two routers like Oracle Linux 9 with bare VNICs get a POD with a mapped customer."""
 
 from lab.topology import ocid
 from tests.lab.oci.story import CUSTOMER1, CUSTOMER3, HAS_CLI, ORACLE, POD1, POD2, POD3, TRANSIT, VENDOR, WITH_POD
@@ -63,6 +63,9 @@ def test_a_new_pod_is_served_with_the_printed_security_rules_and_the_others_lose
 
     assert lab.holders()[POD3] == holder
     assert is_served_by(cluster, holder)
+    # The cloud's rules admit the pings to both, and only the new customer has a filter.
+    lab.shell(f"lab exec vendor -- ping -c1 -W1 {CUSTOMER1}")
+    lab.shell(f"lab exec vendor -- ping -c1 -W1 {CUSTOMER3}", status=1)
     assert mtus(cluster) == [[9000, 9000, 9000, 1500]] * 2
 
 

@@ -1,0 +1,115 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A mapped and filtered customer, and routers that share the load."""
+
+import contextlib
+import socket
+import threading
+from collections import Counter
+
+from lab import paths
+from lab.connections import held
+from lab.control import Flow
+from lab.fabric import ns
+from lab.topology import ocid
+from tests.lab.routers.story import ADDRESSES, ALLOWED_PATHS, BOTH, KEEPALIVED, POD2, TRANSIT, reachable
+from tests.lab.support.lab import wait_until
+from tests.lab.support.recipe import on
+from tests.lab.support.traffic import ask, without_loss
+
+REAL, MAPPED = "172.16.0.10", "100.64.4.10"
+OPEN, CLOSED, HELD = 9000, 9001, 5666
+CUSTOMER = {
+    "name": "customer4",
+    "destination": "172.16.0.0/24",
+    "mapped_to": "100.64.4.0/24",
+    "inbound": [{"port": HELD, "from": "172.20.136.16/28"}, {"port": OPEN, "protocol": "udp"}],
+    "outbound": [{"port": 7, "protocol": "udp", "to": ADDRESSES["vendor"]}],
+}
+
+
+def route(table, destination):
+    return {"route_table_id": ocid("routetable", table), "destination": destination}
+
+
+@contextlib.contextmanager
+def counting_arrivals():
+    """The vendor keeps sending to an open and a closed port of the customer. Yield what has arrived, by port."""
+    arrived, done = Counter(), threading.Event()
+    with contextlib.ExitStack() as stack:
+
+        def opened(client):
+            return stack.enter_context(ns.socket_in(paths.client_netns(client), socket.AF_INET, socket.SOCK_DGRAM))
+
+        sender, listeners = opened("vendor"), {port: opened("customer4") for port in (OPEN, CLOSED)}
+        for port, listener in listeners.items():
+            listener.bind((REAL, port))
+
+        def work():
+            while not done.wait(0.002):
+                for port, listener in listeners.items():
+                    # The vendor's route also leads the real addresses to the routers.
+                    for address in (MAPPED, REAL)[: 1 + (port == CLOSED)]:
+                        sender.sendto(b".", (address, port))
+                    with contextlib.suppress(BlockingIOError):
+                        while listener.recv(8, socket.MSG_DONTWAIT):
+                            arrived[port] += 1
+
+        thread = threading.Thread(target=work)
+        thread.start()
+        stack.callback(thread.join)
+        stack.callback(done.set)
+        yield arrived
+
+
+@on(*BOTH)
+def test_a_mapped_and_filtered_customer_costs_the_others_no_packet_and_survives_flushes_and_a_power_cut(cluster):
+    transit, pod1, _pod2 = cluster.vips
+    transit["routes"].append(route("vendor", CUSTOMER["mapped_to"]))
+    transit["ports"] = [{"port": 8443, "from": "0.0.0.0/0"}]
+    pod1["routes"].append(route("customer4", "172.16.0.0/12"))
+    pod1["networks"].append(CUSTOMER)
+
+    with counting_arrivals() as arrived:
+        with without_loss(cluster):
+            assert "All is well" in cluster.run("playbooks/vips.yml").output
+        assert (ask("customer4", ADDRESSES["vendor"]), ask("vendor", MAPPED)) == ("vendor", None)
+        assert "dport 8443" in cluster.sh(cluster.standby, "nft list table inet cloudvip")
+
+        with held(Flow("vendor", "customer4", MAPPED), 100, HELD) as connections:
+            for damage in ("nft flush table inet cloudvip", "nft delete table inet cloudvip") * 2:
+                cluster.sh(cluster.holder, damage)
+                assert connections.survival().survived == 100, damage
+            cluster.wait_for_connections(100)
+            cluster.cut_the_power()
+            assert connections.survival().survived == 100
+        before = arrived[OPEN]
+        wait_until("packets through the new holder", lambda: arrived[OPEN] > before + 100)
+
+    assert arrived[CLOSED] == 0
+    assert reachable() == ALLOWED_PATHS
+
+
+@on(KEEPALIVED)
+def test_two_groups_with_a_transit_vip_each_serve_all_customers_on_different_routers_and_after_their_loss(cluster, lab):
+    cluster.settings["cloudvip_sync_connections"] = False
+    cluster.vips[2]["group"] = "two"
+    assert "let group 'two' have a VIP in the subnet of transit" in " ".join(cluster.play("site.yml").output.split())
+
+    second = {"name": "transit2", "address": "172.20.136.141/28", "group": "two"}
+    cluster.vips.append({**second, "routes": [route("vendor", "172.16.3.0/24")]})
+    assert "All is well" in cluster.run("site.yml").output
+    if lab.holders()[POD2] == lab.holders()[TRANSIT]:
+        cluster.sh(lab.holders()[POD2], "cloudvip move two")
+    assert lab.holders()[POD2] != lab.holders()[TRANSIT]
+    wait_until("all customers", lambda: reachable() == ALLOWED_PATHS)
+
+    # Without its own route, the customer's traffic enters through the other group, as in the refused inventory.
+    network, table = lab.network(), ocid("routetable", "vendor")
+    rules = network.get_route_table(table).data.route_rules
+    network.update_route_table(table, {"routeRules": [rule for rule in rules if rule.destination != "172.16.3.0/24"]})
+    wait_until("the customer to be cut off", lambda: ("vendor", "customer3") not in reachable())
+    network.update_route_table(table, {"routeRules": rules})
+
+    for vip in (POD2, TRANSIT):
+        cluster.control.nemesis("kill", lab.holders()[vip])
+        wait_until(f"all customers without the holder of {vip}", lambda: reachable() == ALLOWED_PATHS, 60)
