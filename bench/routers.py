@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import contextlib
+import copy
 import json
 import re
 import shutil
@@ -22,7 +23,11 @@ from lab.probe import client_socket
 
 NODES = ("vr1", "vr2")
 _INVENTORY = CACHE / "routers"
-_CONNECTIONS, _MANY, _CUSTOMERS = 10_000, 100_000, 500
+_CONNECTIONS, _MANY, _CUSTOMERS = 10_000, 100_000, 2000
+_FILTERS = {
+    "inbound": [{"port": 443}, {"port": 5666, "from": "172.20.136.16/28"}, {"protocol": "icmp"}],
+    "outbound": [{"port": 514, "protocol": "udp", "to": "172.20.136.20"}],
+}
 # The destination ports to which each UDP socket sends. Keep them few: when conntrackd inserts an entry, the kernel
 # compares it with all entries that have the same source port.
 _PORTS = range(10_000, 10_100)
@@ -45,7 +50,16 @@ class Routers:
 
     def play(self, playbook: str, customers: int) -> float:
         """Run a playbook with this many customer networks routed via one VIP, and return its duration in seconds."""
-        more = [{"name": f"c{n}", "destination": f"10.{100 + n // 256}.{n % 256}.0/24"} for n in range(1, customers)]
+        # Each gets a copy of the filters, or YAML would write aliases, which are quicker to read.
+        more = [
+            {
+                "name": f"c{n}",
+                "destination": f"10.{100 + n // 256}.{n % 256}.0/24",
+                "mapped_to": f"100.{64 + n // 256}.{n % 256}.0/24",
+                **copy.deepcopy(_FILTERS),
+            }
+            for n in range(1, customers)
+        ]
         self._settings["cloudvip_vips"][1]["networks"][1:] = more
         self._file.write_text(yaml.safe_dump(self._settings), encoding="utf-8")
         began = time.monotonic()
@@ -113,9 +127,9 @@ def routers(count: int) -> list[Measure]:
     pair = Routers()
     runs: dict[int, list[float]] = {1: [], _CUSTOMERS: []}
     cuts: dict[int, list[tuple[float, float, float]]] = {0: [], _CONNECTIONS: []}
-    # Keep this order in every round. A second run with the same customers would have nothing to do.
-    for customers in (_CUSTOMERS, 1) * count:
-        runs[customers].append(pair.play("playbooks/vips.yml", customers))
+    for customers in (_CUSTOMERS, 1):
+        pair.play("playbooks/vips.yml", customers)
+        runs[customers] += [pair.play("playbooks/vips.yml", customers + 1 + added) for added in range(count)]
     turns(count, lambda: cuts[0].append(pair.cut_power(0)), lambda: cuts[_CONNECTIONS].append(pair.with_connections()))
     cuts[_MANY] = [pair.with_many()]
 
@@ -136,5 +150,5 @@ def routers(count: int) -> list[Measure]:
             for connections in (_CONNECTIONS, _MANY)
             for column, what in ((1, "commit"), (2, "memory of the standby's conntrackd"))
         ),
-        Measure(f"vips.yml with {_CUSTOMERS} customers", "one customer", many, one, 1.5),
+        Measure(f"vips.yml adds a customer to {_CUSTOMERS:,}", "to one", many, one, 1.5),
     ]
