@@ -130,16 +130,22 @@ def find_owners(probes: Sequence[AddressProbe], seconds: float) -> Dict[str, Pro
 def answered(interface: str, mac: str, senders: Collection[str], neighbour: str, seconds: float) -> Set[str]:
     """Send an ARP request to `neighbour` from each sender, and return the senders that get a reply. Raises OSError."""
     left = set(senders)
+
+    def listen(link: socket.socket, pause: float) -> None:
+        end = time.monotonic() + pause
+        while left and select.select([link], (), (), max(0.0, end - time.monotonic()))[0]:
+            data = link.recv(2048)
+            # Count only replies: the neighbour's own requests arrive even if all of this node's frames are dropped.
+            if parse_arp(data)[0] == neighbour and data[20:22] == struct.pack("!H", _REPLY):
+                left.discard(socket.inet_ntoa(data[38:42].ljust(4, b"\0")))
+
     with _arp_only(interface) as link:
-        began = time.monotonic()
-        for until in (_RESEND_SECONDS, seconds):
-            for sender in left:
+        for pause in (_RESEND_SECONDS, seconds - _RESEND_SECONDS):
+            for number, sender in enumerate(list(left), 1):
                 _send(link, AddressProbe(interface, mac, neighbour, sender))
-            while left and select.select([link], (), (), max(0.0, began + until - time.monotonic()))[0]:
-                data = link.recv(2048)
-                # Count only replies: the neighbour's own requests arrive even if all of this node's frames are dropped.
-                if parse_arp(data)[0] == neighbour and data[20:22] == struct.pack("!H", _REPLY):
-                    left.discard(socket.inet_ntoa(data[38:42].ljust(4, b"\0")))
+                if not number % _BURST:
+                    listen(link, _BURST_PAUSE)
+            listen(link, pause)
     return set(senders) - left
 
 

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.integration.agent.network import NODES, VIP, Network, network
+from tests.integration.agent.network import NODES, VIP, Network, mac, network
 
 ADDRESS = {"n1": "10.0.0.1", "n2": "10.0.0.2"}
 DROPPED = f"failure {VIP}: the network drops what eth0 sends from it"
@@ -67,3 +67,14 @@ def test_doctor_does_not_blame_the_address_pair_when_all_of_the_nodes_packets_ar
         asker.kill()
 
     assert DROPPED not in said
+
+
+def test_a_peers_replies_to_a_thousand_vips_all_count_although_a_socket_buffers_fewer(net: Network) -> None:
+    program = (
+        "from cloudvip.clouds.l2.neighbours import answered\n"
+        "vips = [f'10.0.{8 + n // 250}.{1 + n % 250}' for n in range(1000)]\n"
+        f"print(len(answered('eth0', '{mac('n3')}', vips, '10.0.0.4', 5)))"
+    )
+    net.run("n4", "ip", "route", "add", "10.0.8.0/21", "dev", "eth0")
+
+    assert net.run("n3", sys.executable, "-c", program).stdout == "1000\n"
