@@ -181,7 +181,7 @@ def run_history(call: Invocation) -> int:
 
 
 def run_doctor(call: Invocation) -> int:
-    from cloudvip.base.findings import Level
+    from cloudvip.base.findings import UNTESTED, Level
     from cloudvip.report.doctor import doctor
     from cloudvip.report.verdict import NodeVerdict
 
@@ -194,9 +194,9 @@ def run_doctor(call: Invocation) -> int:
         output.write(f"all is well on this node, a takeover would work: {findings[0].text}\n")
     else:
         for finding in findings:
-            if finding.level is Level.OK and not (options.verbose or finding in verdict.untested):
+            if finding.level is Level.OK and not (options.verbose or finding.kind == UNTESTED):
                 continue
-            label = finding.kind if finding in verdict.untested else finding.level.value
+            label = finding.kind if finding.kind == UNTESTED else finding.level.value
             output.write(f"{label:7} {finding.subject}: {finding.text}\n")
             if finding.remedy:
                 remedy = finding.remedy.replace("\n", f"\n{'':11}")

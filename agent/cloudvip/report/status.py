@@ -37,6 +37,7 @@ def status_and_verdict(mover: Mover) -> Tuple[Dict[str, Any], NodeVerdict]:
         f for f in verdict.findings if f.level is Level.WARNING and not f.subject.startswith(_REPORTED_ELSEWHERE)
     ]
     own_rules = [f"{finding.subject}: {finding.text}" for finding in warnings if finding.kind == OWN_RULE]
+    defects = verdict.defects
     sync, period = connections(mover, config), mover.maintenance.read()
     generation, routed = generation_of(config), networks(config)
     data = {
@@ -51,9 +52,9 @@ def status_and_verdict(mover: Mover) -> Tuple[Dict[str, Any], NodeVerdict]:
         # Failing checks and an unresponsive engine are left out: see `failing_checks` and `engine_problem`.
         "obstacles": [reason["text"] for reason in verdict.reasons() if reason["kind"] not in (CHECK, UNKNOWN)],
         "reasons": verdict.reasons(),
-        "warnings": [f"{finding.subject}: {finding.text}" for finding in warnings if finding not in verdict.defects],
+        "warnings": [f"{finding.subject}: {finding.text}" for finding in warnings if finding not in defects],
         **({"own_rules": own_rules} if own_rules else {}),
-        "defects": [{"text": f"{f.subject}: {f.text}", "remedy": f.remedy} for f in verdict.defects],
+        "defects": [{"text": f"{f.subject}: {f.text}", "remedy": f.remedy} for f in defects],
         "has_failed_before": verdict.has_failed_before,
         "failed_services": [name for group in config.groups for name in failed_services(mover, config, group)],
         "untested": [{"subject": f.subject, "text": f.text, "remedy": f.remedy} for f in verdict.untested],
@@ -90,6 +91,7 @@ def vip_locations(mover: Mover, config: Config) -> Tuple[Dict[str, Any], Dict[st
     locations = mover.cloud(config).holders([s.vip for group in seen.values() for s in group], _SECONDS)
     now = mover.clock.now()
     left_out = {address for group in config.groups.values() for address in mover.left_out(group, interfaces)}
+    since = {name: claim.held_since() for name, claim in held.items()}
     groups = {
         name: {
             "claimed": name in held,
@@ -100,7 +102,10 @@ def vip_locations(mover: Mover, config: Config) -> Tuple[Dict[str, Any], Dict[st
             "audit": _audit(mover, name, now),
             "services": service_states(config.file, name),
             "failed_services": failed_services(mover, config, name),
-            "vips": [_vip(s, claims[name], locations[s.vip.address], now, config, left_out) for s in group],
+            "vips": [
+                _vip(s, claims[name], since.get(name, {}), locations[s.vip.address], now, config, left_out)
+                for s in group
+            ],
         }
         for name, group in seen.items()
     }
@@ -133,11 +138,17 @@ def _pending(seen: Observation, claim: Optional[Claim], holder: Location) -> Opt
 
 
 def _vip(
-    seen: Observation, claim: Optional[Claim], holder: Location, now: float, config: Config, left_out: Set[str]
+    seen: Observation,
+    claim: Optional[Claim],
+    held_since: Dict[str, float],
+    holder: Location,
+    now: float,
+    config: Config,
+    left_out: Set[str],
 ) -> Dict[str, Any]:
     vip, pending = seen.vip, _pending(seen, claim, holder)
     is_claimed = seen.claimed and not (pending and vip.address in left_out)
-    since = claim.held_since().get(vip.address) if claim and is_claimed else None
+    since = held_since.get(vip.address) if is_claimed else None
     return {
         "name": vip.name,
         "address": vip.address,

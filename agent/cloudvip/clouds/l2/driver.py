@@ -97,16 +97,13 @@ class L2Driver(Driver):
     def _probe(self, vips: Sequence[Vip], seconds: float) -> Dict[str, _ProbeResult]:
         interfaces = self._netdev.read()
         links = {vip.address: find(interfaces, vip) for vip in vips}
-        probes = [
-            AddressProbe(link.name, link.mac, address, self.own_address(link))
-            for address, link in links.items()
-            if link
-        ]
+        senders = {link.name: self.own_address(link) for link in interfaces}
+        probes = [AddressProbe(link.name, link.mac, each, senders[link.name]) for each, link in links.items() if link]
         replies = find_owners(probes, seconds)
         # Ignore replies from this node itself, which one interface may receive from another.
         own = {interface.mac for interface in interfaces}
         unknown = {a for a, found in replies.items() if found.answering - own - set(self._nodes)}
-        known_as = self._configured_macs([(vip, links[vip.address]) for vip in vips if vip.address in unknown])
+        known_as = self._configured_macs([(v, links[v.address]) for v in vips if v.address in unknown], senders)
         seen = {}
         for vip in vips:
             found = replies.get(vip.address, ProbeReplies(set(), set()))
@@ -120,10 +117,12 @@ class L2Driver(Driver):
             )
         return seen
 
-    def _configured_macs(self, places: Sequence[Tuple[Vip, Optional[Interface]]]) -> Dict[str, str]:
+    def _configured_macs(
+        self, places: Sequence[Tuple[Vip, Optional[Interface]]], senders: Dict[str, str]
+    ) -> Dict[str, str]:
         """Map the MAC addresses that the other nodes now use on these links to their configured MAC addresses."""
         probes = {
-            AddressProbe(link.name, link.mac, address, self.own_address(link)): configured
+            AddressProbe(link.name, link.mac, address, senders[link.name]): configured
             for vip, link in places
             if link
             for address, configured in self._neighbours.get(vip.primary, {}).items()

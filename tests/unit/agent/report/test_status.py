@@ -14,9 +14,10 @@ from cloudvip.base.model import Cause, Pending
 
 from tests.unit.agent.conftest import Bench
 from tests.unit.agent.emulated import Node, private_ip
-from tests.unit.agent.fakes import OTHER_VNIC, POD1, POD1_V6, TRANSIT, status
+from tests.unit.agent.fakes import OTHER_VNIC, POD1, POD1_V6, TRANSIT, status, vip
 from tests.unit.agent.health_checks import exists, script, write
 from tests.unit.agent.tapped import Fault
+from tests.unit.growth import is_linear
 
 pytestmark = pytest.mark.usefixtures("root")
 
@@ -263,3 +264,19 @@ def test_status_fails_with_a_hint_if_the_configuration_is_missing(node: Node) ->
 )
 def test_a_duration_is_formatted_with_a_single_unit(seconds: float, text: str) -> None:
     assert duration(seconds) == text
+
+
+def test_the_work_of_a_holder_in_a_plain_network_grows_no_faster_than_its_vips(bench: Bench, monkeypatch) -> None:
+    monkeypatch.setattr("cloudvip.clouds.l2.driver.Netdev", lambda: bench.mover.netdev)
+    monkeypatch.setattr("cloudvip.clouds.l2.driver.find_owners", lambda *_: {})
+    monkeypatch.setattr("cloudvip.clouds.l2.driver.L2Driver.announce", lambda *_: None)
+    monkeypatch.setattr("cloudvip.clouds.l2.examine._neighbours", lambda *_: ([], []))
+
+    def asking(addresses):
+        bench.configure(*(vip(address, address, "ens5") for address in addresses))
+        bench.amend(cloud="none")
+        bench.mover.claim("main", 50)
+        assert all(map(bench.has, addresses))
+        return lambda: (bench.cloudvip("doctor"), status(bench.mover))
+
+    assert is_linear(asking)
