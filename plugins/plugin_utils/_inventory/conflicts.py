@@ -4,14 +4,23 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, NamedTuple
 
 from .._base.problems import Problems
 from .._model import present_vips
 from .._model.vips import VipEntry
 from .clusters import nodes_of
+
+
+class _UniqueValue(NamedTuple):
+    """A value of a VIP's key that no other cluster may have. `expectation` has a placeholder for the other VIP."""
+
+    key: str
+    value: str
+    expectation: str
+    subnet_id: str = ""
 
 
 @dataclass(frozen=True)
@@ -75,9 +84,11 @@ def conflicts_with(own: ClusterResources, earlier: Sequence[ClusterResources]) -
         if other.name != own.name and other.name.lower() == own.name.lower():
             expectation = f"a name that differs from '{other.name}' in more than its case, which the cloud ignores"
             problems.add("name of a cluster", own.name, expectation)
+        owners = {unique: vip.name for vip in other.vips for unique in _unique_values(vip)}
         for vip in own.vips:
-            for other_vip in other.vips:
-                _compare(own, vip, other, other_vip, problems)
+            for unique in (each for each in _unique_values(vip) if each in owners):
+                expectation = unique.expectation.format(f"'{owners[unique]}' of cluster '{other.name}'")
+                problems.add(f"{unique.key} of VIP '{vip.name}' of cluster '{own.name}'", unique.value, expectation)
     return problems.messages
 
 
@@ -90,18 +101,15 @@ def _machine(fact: Mapping[str, Any]) -> str:
     return ", ".join(dict.fromkeys(macs)) if fact["instance_id"] in (None, "", *macs) else str(fact["instance_id"])
 
 
-def _compare(
-    own: ClusterResources, vip: VipEntry, other: ClusterResources, other_vip: VipEntry, problems: Problems
-) -> None:
-    label, owner = f"VIP '{vip.name}' of cluster '{own.name}'", f"'{other_vip.name}' of cluster '{other.name}'"
+def _unique_values(vip: VipEntry) -> Iterator[_UniqueValue]:
     # Compare addresses only for PODs, which have a subnet ID. For other VIPs only the cloud knows whether the subnets
     # are the same, because two VCNs may use the same CIDR.
-    if vip.address == other_vip.address and vip.subnet_id and vip.subnet_id == other_vip.subnet_id:
-        expectation = f"an address of its own; {owner} has it too, and each would take it from the other"
-        problems.add(f"address of {label}", str(vip.address), expectation)
-    if vip.public_ip and other_vip.public_ip and vip.display_name == other_vip.display_name:
-        expectation = f"a name of its own, by which its public IP is found; {owner} has it too"
-        problems.add(f"display_name of {label}", vip.display_name, expectation)
-    for route in set(vip.routes) & set(other_vip.routes):
-        expectation = f"one VIP per table and destination; {owner} has it too"
-        problems.add(f"routes of {label}", f"{route.destination} in {route.route_table_id}", expectation)
+    if vip.subnet_id:
+        expectation = "an address of its own; {} has it too, and each would take it from the other"
+        yield _UniqueValue("address", str(vip.address), expectation, vip.subnet_id)
+    if vip.public_ip:
+        expectation = "a name of its own, by which its public IP is found; {} has it too"
+        yield _UniqueValue("display_name", vip.display_name, expectation)
+    for route in vip.routes:
+        expectation = "one VIP per table and destination; {} has it too"
+        yield _UniqueValue("routes", f"{route.destination} in {route.route_table_id}", expectation)

@@ -210,22 +210,29 @@ def split_groups(statuses: Mapping[str, Status]) -> Iterator[str]:
 
 
 def _serving_problems(cluster: ClusterStatuses) -> Iterator[Problem]:
-    vips = [vip for status in cluster.statuses.values() for vip in _vips(status)]
+    # For each address: what each node reports of it, and the group in which each node has it.
+    reports: dict[str, list[Mapping[str, Any]]] = {}
+    groups: dict[str, dict[str, str]] = {}
+    for node, status in cluster.statuses.items():
+        for name, vip in ((name, vip) for name, group in status["groups"].items() for vip in group["vips"]):
+            reports.setdefault(vip["address"], []).append(vip)
+            groups.setdefault(vip["address"], {})[node] = name
+    remedy = _remedy_for_nobody(cluster)
     for address, holders in _holders(cluster).items():
-        cloud_holders = {vip.get("cloud_node") for vip in vips if vip["address"] == address}
+        cloud_holders = {vip.get("cloud_node") for vip in reports[address]}
         without_status = [node for node in cluster.nodes if node in cloud_holders and node not in cluster.statuses]
         if len(holders) > 1:
             yield Problem(f"split brain: {' and '.join(holders)} serve {address}")
-        elif any(vip.get("pending_cause") for vip in vips if vip["address"] == address):
+        elif any(vip.get("pending_cause") for vip in reports[address]):
             continue
         elif not holders and without_status:
             text = f"the cloud delivers {address} to {without_status[0]}, which has not reported its status"
             yield Problem(text, True, "if no other node takes over, see 'Nobody serves a VIP' in docs/diagnosis.md")
-        elif not holders and (outdated := _outdated_holder(cluster, address)):
+        elif not holders and (outdated := _outdated_holder(cluster, groups[address])):
             text = f"nobody serves {address}: {outdated} holds its group, but its configuration lacks this VIP"
             yield Problem(text, False, "run site.yml")
         elif not holders:
-            yield Problem(f"nobody serves {address}", True, _remedy_for_nobody(cluster))
+            yield Problem(f"nobody serves {address}", True, remedy)
 
 
 def _stale_holder_problems(cluster: ClusterStatuses) -> Iterator[Problem]:
@@ -237,13 +244,13 @@ def _stale_holder_problems(cluster: ClusterStatuses) -> Iterator[Problem]:
                 yield Problem(text, False, f"run site.yml with -e cloudvip_absent_nodes={','.join(silent)}")
 
 
-def _outdated_holder(cluster: ClusterStatuses, address: str) -> str:
-    """Return the node that holds an address's group but lacks the address in its configuration, or ""."""
-    groups = [(node, *each) for node, status in cluster.statuses.items() for each in status["groups"].items()]
-    configured = {(node, name) for node, name, group in groups if any(v["address"] == address for v in group["vips"])}
-    names = {name for _node, name in configured}
-    holders = (node for node, name, group in groups if name in names and group.get("claimed"))
-    return next((node for node in holders if node not in {other for other, _name in configured}), "")
+def _outdated_holder(cluster: ClusterStatuses, groups: Mapping[str, str]) -> str:
+    """Return the node that holds a VIP's group but lacks the VIP in its configuration, or "".
+
+    :param groups: the VIP's group on each node that has the VIP in its configuration
+    """
+    lacking = (node for node in cluster.statuses if node not in groups)
+    return next((node for node in lacking if set(cluster.held_by(node)) & set(groups.values())), "")
 
 
 def _remedy_for_nobody(cluster: ClusterStatuses) -> str:

@@ -46,7 +46,7 @@ def roles_of(model: Model) -> list[str]:
 def survey_node(task: Action, *, model: Model) -> dict[str, Any]:
     """Return the node's `Survey`. Needs root. Raises RefusalError if the new engine configuration is harmful."""
     platform = task.gather_platform_facts()
-    roles = [PLANNERS[name](task) for name in roles_of(model)]
+    roles = [PLANNERS[name](task, model) for name in roles_of(model)]
     _with_role_loaded(roles[-1]).refuse_harmful_change()
     declarations = [_with_role_loaded(role).declaration(role.final_plan()) for role in roles]
     drifts = compare(task, declarations)

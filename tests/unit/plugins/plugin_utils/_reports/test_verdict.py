@@ -17,6 +17,8 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.verdict impor
     report,
 )
 
+from tests.unit.growth import is_linear
+
 
 def node(holds: bool = False, kind: str | None = None, temporary: bool = True, **values: Any) -> dict[str, Any]:
     """Return a node's status. If `kind` is given, the node has a reason of that kind not to take over."""
@@ -362,3 +364,14 @@ def test_a_firewall_rule_for_a_routed_network_gives_a_warning_only_if_a_node_lac
     verdict = judge(cluster(HOLDER | rule, node() | (rule if is_on_standby else {})))
 
     assert [line for line in report([verdict], strict=True) if "warning" in line] == expected
+
+
+@pytest.mark.parametrize("is_served", [True, False])
+def test_the_work_for_a_verdict_grows_no_faster_than_the_vips(is_served: bool) -> None:
+    def judging(addresses):
+        statuses = node(is_served), node()
+        for vips in (status["groups"]["a"]["vips"] for status in statuses):
+            vips[:] = [{**vips[0], "name": address, "address": address} for address in addresses]
+        return lambda: report([judge(cluster(*statuses))], strict=False)
+
+    assert is_linear(judging)
