@@ -31,6 +31,7 @@ from bench import (
     report,
     routers,
     services,
+    vips,
 )
 from bench.rig import CACHE, ROOT, BenchError, Rig, host
 from bench.stats import Measure
@@ -53,6 +54,7 @@ class Part(enum.StrEnum):
     CERTAINTY = "certainty"
     PROVISIONING = "provisioning"
     DECISION = "decision"
+    VIPS = "vips"
     CLUSTERS = "clusters"
 
 
@@ -78,6 +80,7 @@ class Results:
     certainty: list[Measure] = field(default_factory=list)
     provisioning: list[Measure] = field(default_factory=list)
     decision: list[Measure] = field(default_factory=list)
+    vips: list[Measure] = field(default_factory=list)
     clusters: list[Measure] = field(default_factory=list)
     versions: dict[str, str] = field(default_factory=dict)
 
@@ -188,6 +191,8 @@ def main(
             _measure_certainty(results, repetitions)
         if only in (None, Part.PROVISIONING, Part.DECISION):
             _measure_against_release(results, only, runs, repetitions)
+        if only in (None, Part.VIPS):
+            results.vips = step(f"{vips.FEW} and {vips.MANY} VIPs", lambda: vips.vips(runs))
         if only is Part.CLUSTERS:
             _measure_clusters(results, many)
         host("lab", "down")
@@ -197,7 +202,7 @@ def main(
     outages = failover.measures(results.failovers) if results.failovers else []
     others = [results.moves, results.routers, results.services, results.aws, results.plain, results.certainty]
     others += [results.provisioning, results.decision, results.idle, results.load, results.clusters]
-    others += [results.customers]
+    others += [results.customers, results.vips]
     found = [measure for part in (results.mover, outages, *others) for measure in part]
     data = report.to_json(found, results.curve, results.failovers, repetitions, results.versions)
     output.write_text(json.dumps(data, indent=2) + "\n", encoding="utf-8")

@@ -53,6 +53,21 @@ class Took(NamedTuple):
     cpu: float
 
 
+def timed(argv: Sequence[str], checkout: Path = ROOT) -> Took:
+    """Run and time a command that plays a playbook of a checkout. Raises BenchError."""
+    began, before = time.monotonic(), resource.getrusage(resource.RUSAGE_CHILDREN)
+    host(*argv, cwd=checkout, log=_LOG)
+    after = resource.getrusage(resource.RUSAGE_CHILDREN)
+    cpu = after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
+    return Took(time.monotonic() - began, cpu)
+
+
+def refuse_changes() -> None:
+    """Raise BenchError if the last timed run has changed something."""
+    if re.search(r" changed=[1-9]", _LOG.read_text(encoding="utf-8")):
+        raise BenchError(f"A run with nothing to do has changed something; see {_LOG}")
+
+
 class Site:
     """One cloudvip version under test: its source checkout, and the lab in which its playbooks build a cluster."""
 
@@ -78,17 +93,12 @@ class Site:
         # Pass the VIPs explicitly, because the inventories of the two versions differ.
         options = ("--extra-vars", json.dumps({"cloudvip_vips": [*_VIPS, *more_vips], "cloudvip_engine": self.engine}))
         argv = [*self._lab, "run", "--", "ansible-playbook", playbook, "-i", _INVENTORY, *options]
-        began, before = time.monotonic(), resource.getrusage(resource.RUSAGE_CHILDREN)
-        host(*argv, cwd=self._checkout, log=_LOG)
-        after = resource.getrusage(resource.RUSAGE_CHILDREN)
-        cpu = after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
-        return Took(time.monotonic() - began, cpu)
+        return timed(argv, self._checkout)
 
     def idle(self) -> Took:
         """Time a run of site.yml that should change nothing. Raises BenchError if it does change something."""
         took = self.play()
-        if re.search(r" changed=[1-9]", _LOG.read_text(encoding="utf-8")):
-            raise BenchError(f"A run with nothing to do has changed something; see {_LOG}")
+        refuse_changes()
         return took
 
     def lab(self, *arguments: str) -> str:
