@@ -81,9 +81,12 @@ def vip_mtus(model: Model) -> dict[str, int]:
 def vip_ports(model: Model) -> list[PortAtVip]:
     """Return the ports that all VIPs open, in an order that does not depend on the inventory's."""
     vips = [vip for group in model.get("groups", ()) for vip in group["vips"]]
+    with_mappings = {address for address, network in all_networks(model) if "mapped_to" in network}
+    mapping = [vip for vip in vips if vip["address"] in with_mappings]
     ports: list[PortAtVip] = []
     for vip in (vip for vip in vips if "ports" in vip):
-        mapped = mappings(model, {each["address"] for each in vips if each["bindings"] == vip["bindings"]})
+        beside = {each["address"] for each in mapping if each["bindings"] == vip["bindings"]}
+        mapped = mappings(model, beside) if beside else {}
         for port in vip["ports"]:
             # A router's firewall sees the clients in a mapped network by their new addresses.
             ports += [
