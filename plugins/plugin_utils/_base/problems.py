@@ -210,3 +210,13 @@ def checked_entry(
         if len(problems.messages) > known:
             del given[key]
     return label, given
+
+
+def renamed_cluster(wanted: str, name: str) -> str:
+    """Return the refusal of the name `wanted` for a cluster that was built as `name`."""
+    return (
+        f"cloudvip_cluster = '{wanted}': expected '{name}', the name under which these nodes' cluster was built, and "
+        f"which cannot change. To keep the cluster, write `cloudvip_cluster: {name}` into the group_vars of its "
+        "inventory group, and remove any value that outranks that one. For the new name, do the same, run "
+        "teardown.yml, which ends the service, and build the cluster again without that line"
+    )

@@ -124,16 +124,6 @@ def shared_names(
     return list(problems.values())
 
 
-def renamed(wanted: str, name: str) -> str:
-    """Return the refusal of the name `wanted` for a cluster that was built as `name`."""
-    return (
-        f"cloudvip_cluster = '{wanted}': expected '{name}', the name under which these nodes' cluster was built, and "
-        f"which cannot change. To keep the cluster, write `cloudvip_cluster: {name}` into the group_vars of its "
-        "inventory group, and remove any value that outranks that one. For the new name, do the same, run "
-        "teardown.yml, which ends the service, and build the cluster again without that line"
-    )
-
-
 def differences(nodes: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]], variables: Iterable[str]) -> list[str]:
     """Return the settings in which a node differs from the first node of its cluster.
 

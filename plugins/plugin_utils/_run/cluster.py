@@ -10,7 +10,7 @@ from typing import Any
 
 from .._agent.site import former_names, site_changes
 from .._base.action import Action
-from .._base.problems import RefusalError, length_problems
+from .._base.problems import RefusalError, length_problems, renamed_cluster
 from .._base.sealing import sealed_model
 from .._base.settings import TABLE, Settings
 from .._base.types import Model
@@ -113,7 +113,7 @@ class ClusterInputs:
             return {}, reviewed["problems"]
         model = reviewed["model"]
         if names := former_names(model, facts):
-            return {}, [clusters.renamed(model["cluster"], name) for name in names]
+            return {}, [renamed_cluster(model["cluster"], name) for name in names]
         omitted = omissions(model, self._task.variable("node_vips"), settings, partial(self._is_written, settings))
         omitted += [*unnamed_forwarding(model, settings), *model.get("split_paths", ())]
         omitted += cloud_of(model).excess_fencing(settings, self._task.variable)

@@ -8,9 +8,8 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from ....module_utils import _unfenced
-from ..._base.problems import RefusalError
+from ..._base.problems import RefusalError, renamed_cluster
 from ..._base.types import Model
-from ..._inventory.clusters import renamed
 from . import combined, corosync, new_key, owner
 from .node_ids import corosync_ids
 from .resources import AGENT, FENCE
@@ -185,7 +184,7 @@ def _new_names(current: Mapping[str, NodeState], model: Model, mark: str) -> Ite
     marked = [state["conf"] for state in current.values() if owner.is_marked(state, mark)]
     for name in dict.fromkeys(map(corosync.cluster_name, marked)):
         if name != model["cluster"]:
-            yield renamed(model["cluster"], name)
+            yield renamed_cluster(model["cluster"], name)
     known = {(node.address, node.name): None for state in current.values() for node in _view(state)}
     for node in current:
         address = model["addresses"][node]
