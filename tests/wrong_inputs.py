@@ -21,6 +21,7 @@ WRONG = [
     ("pacemaker_properties", {"stonith-enabled": True}, ""),
     ("pacemaker_resource_defaults", {"is-managed": False}, "no node would take over"),
     ("pacemaker_resource_defaults", {"target-role": "Stopped"}, "would stop"),
+    ("pacemaker_totem", {"token": 1000}, "set pacemaker_token"),
     ("pacemaker_fencing", "oci", ""),
     ("pacemaker_absent_nodes", ["n2"], "expected nodes that are down"),
     ("pacemaker_model", {"groups": []}, ""),

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Failback, with the real health services of two nodes. n2 is preferred, and n1 holds the group."""
 
+import json
 from types import SimpleNamespace
 from unittest.mock import Mock
 
@@ -201,6 +202,8 @@ def test_a_failback_waits_until_the_preferred_node_has_confirmed_the_planned_mov
 def test_a_preferred_node_waiting_for_failback_runs_its_health_checks_without_calling_the_cloud(bench, monkeypatch):
     call = Mock(side_effect=AssertionError)
     monkeypatch.setattr("cloudvip.base.transport.Endpoint.call", call)
+    check = {"name": "web", "type": "script", "command": "/bin/true", "interval": 2, "timeout": 1, "fall": 1, "rise": 1}
+    bench.checks_file.write_text(json.dumps({"user": "root", "checks": [check]}))
     ready = []
     for failing in ({}, {"web": "refused"}):
         monkeypatch.setattr("cloudvip.core.checks.run_checks_as_user", Mock(return_value=failing))
