@@ -67,11 +67,11 @@ def test_the_exit_status_of_status_yml_agrees_with_the_verdict_in_its_last_line(
 
 def test_a_run_fails_if_it_leaves_no_node_to_take_over(tmp_path: Path) -> None:
     local = answering(tmp_path, a=node(holds=True), b=node(kind="", temporary=False))
-    last_play = yaml.safe_load((ROOT / "playbooks/site.yml").read_text())[-1:]
+    plays = [each for each in yaml.safe_load((ROOT / "playbooks/site.yml").read_text()) if "readiness" in each["name"]]
     for folder in ("tasks", "group_vars"):
         (tmp_path / folder).symlink_to(ROOT / "playbooks" / folder)
 
-    played = play(tmp_path, last_play, PAIR, "--connection=local", **CLUSTER, **local)
+    played = play(tmp_path, plays, PAIR, "--connection=local", **CLUSTER, **local)
 
     assert (played.returncode, "Cluster 'web' cannot fail over" in played.output) == (2, True), played.output
 
