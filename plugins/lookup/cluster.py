@@ -10,9 +10,10 @@ version_added: "0.9.0"
 short_description: Return the name, the nodes or the model of the host's cluster
 description:
   - V(name) and V(nodes) are C(cloudvip_cluster) and C(cloudvip_nodes). Without these variables, they are the name and
-    the hosts of the inventory group below C(cloudvip) that contains the host.
+    the hosts of the inventory group below C(cloudvip) that contains the host. In an inventory without that group, the
+    nodes are the hosts of the play.
   - V(model) is the model that the role P(cloudvip.ha.node#role) has built in this run, with the IDs that the cloud's
-    role has added since. It is undefined until then.
+    role has added since. Until then, the lookup fails and names the page to read.
 options:
   _terms:
     description: What to return, V(name), V(nodes) or V(model).
@@ -60,6 +61,8 @@ class LookupModule(LookupBase):
         # Unlike Jinja's `default`, fail if the variable refers to an undefined one: a cluster keeps its first name.
         if _VARIABLES[term] in variables:
             return self._templar.template(variables[_VARIABLES[term]])
+        if term == "nodes" and "cloudvip" not in variables["groups"]:
+            return list(variables["ansible_play_hosts_all"])
         try:
             group = cluster_of(variables["group_names"], variables["groups"], hostvars=variables.get("hostvars"))
         except RefusalError as error:
