@@ -1,15 +1,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A node on which a health check fails holds no group. A group returns only by failback."""
+"""A node holds no group whose health check fails there. A group returns only by failback."""
 
 import time
 
 import pytest
 
-from tests.lab.pair.story import CHECKED_SERVICES, CHECKS, VIP, WITH_CHECKS
+from tests.lab.pair.story import CHECKED_SERVICES, CHECKS, NEW_PAIR, PACEMAKER, VIP, WITH_CHECKS
 from tests.lab.support.inventories import extra
 from tests.lab.support.lab import wait_until
 from tests.lab.support.recipe import builds, on, soak
-from tests.lab.support.traffic import without_a_gap
+from tests.lab.support.traffic import Traffic, without_a_gap
 
 BREAK = {
     "line": "systemctl stop line",
@@ -18,6 +18,8 @@ BREAK = {
     "ready": "rm /srv/ready",
 }
 FAILBACK_DELAY = 20
+MAIL = "10.10.1.51"
+MAIL_SERVER = r"printf '[Service]\nExecStart=/usr/bin/sleep infinity\n' >/etc/systemd/system/mail.service"
 PROCESSES = "systemctl show --property MainPID cloudvip-health keepalived pacemaker"
 
 
@@ -60,6 +62,34 @@ def test_no_node_serves_while_a_health_check_fails_everywhere(cluster):
 
     wait_until("no node to have the VIP", lambda: not cluster.carriers(VIP))
     cluster.everywhere(CHECKED_SERVICES)
+    cluster.wait_until_well()
+
+
+@on(NEW_PAIR, PACEMAKER)
+def test_a_check_of_one_group_that_fails_everywhere_costs_another_group_no_packet(cluster):
+    def mail_servers():
+        return cluster.everywhere("systemctl show --property MainPID mail")
+
+    cluster.everywhere(f"touch /srv/ready; {MAIL_SERVER}; systemctl daemon-reload")
+    cluster.vips.append({"name": "mail", "address": f"{MAIL}/24", "group": "mail", "preferred_node": cluster.holder})
+    cluster.settings["cloudvip_services"] = [{"name": "mail", "unit": "mail", "group": "mail"}]
+    cluster.settings["cloudvip_checks"] = [{**CHECKS[-1], "group": "main"}]
+    cluster.run("site.yml")
+    holder, standby, servers = cluster.holder, cluster.standby, mail_servers()
+    assert cluster.carriers(MAIL) == [holder]
+
+    with Traffic(cluster, without=[VIP]) as mail:
+        cluster.sh(holder, BREAK["ready"])
+        cluster.wait_for_move(holder, 30)
+        cluster.sh(standby, BREAK["ready"])
+        wait_until("no node to have the VIP", lambda: not cluster.carriers(VIP))
+        for node in cluster.nodes:
+            assert {tuple(each["groups"]) for each in cluster.status(node)["reasons"]} == {("main",)}
+        assert (mail.lost(), mail_servers()) == ({}, servers)
+
+    cluster.sh(holder, "cloudvip move mail")
+    assert cluster.lab.holders()[MAIL] == standby
+    cluster.everywhere("touch /srv/ready")
     cluster.wait_until_well()
 
 
