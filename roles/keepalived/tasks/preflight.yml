@@ -5,7 +5,7 @@
     conf: "{{ __keepalived_conf_path }}"
     consumer: "{{ __keepalived_consumer_unit }}"
     # This entry point also works before the role node has examined the nodes and built the model.
-    model: "{{ keepalived_model if 'cloudvip_vnic' in ansible_facts else omit }}"
+    model: "{{ keepalived_model | default(omit) if 'cloudvip_vnic' in ansible_facts else omit }}"
     former: "{{ ansible_facts['cloudvip_vnic'].site.groups | default({}) }}"
   register: __keepalived_owner
   become: true

@@ -15,7 +15,7 @@
 # A failed node may still run cloudvip-vrrp.service, and would claim the VIPs when keepalived stops on the other nodes.
 - name: Stop | Skip clusters with a failed node
   ansible.builtin.meta: end_host
-  when: keepalived_nodes | difference(keepalived_absent_nodes | default([]) + ansible_play_hosts) | length > 0
+  when: keepalived_nodes | default(ansible_play_hosts) | difference(keepalived_absent_nodes | default([]) + ansible_play_hosts) | length > 0
 
 - name: Stop | Check whether keepalived.conf is still the file that this role has written
   cloudvip.ha.keepalived_instances:
