@@ -704,6 +704,7 @@ def test_a_planned_move_releases_at_once_although_a_run_has_just_reloaded_keepal
     assert rig.held() is is_kept
 
 
+@pytest.mark.usefixtures("root")
 def test_a_failover_releases_at_once_after_the_run_has_ended_its_handover(rig: Rig) -> None:
     rig.settle()
     assert rig.bench.cloudvip("handover", "60")[0] == rig.bench.cloudvip("handover", "0")[0] == 0
