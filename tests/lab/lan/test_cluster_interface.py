@@ -69,3 +69,16 @@ def test_the_pair_fails_over_before_and_after_it_changes_to_a_heartbeat_link_wit
     cluster.sh(holder, "ip link set eth0 up")
     cluster.wait_until_well()
     fails_over(lab, "kill")
+
+
+@on(VAGRANT[0])
+def test_a_running_corosync_gets_other_totem_options_without_a_lost_packet(cluster):
+    cluster.settings["pacemaker_totem"] = {"netmtu": 1400, "join": 60, "block_unlisted_ips": True}
+
+    with without_loss(cluster):
+        cluster.run("site.yml")
+
+    for running in cluster.everywhere("corosync-cmapctl runtime.config.totem"):
+        assert "join (u32) = 60" in running
+        assert "token_retransmits_before_loss_const (u32) = 4" in running
+    assert cluster.run("site.yml").changed == {"n1": 0, "n2": 0}
