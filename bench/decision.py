@@ -19,7 +19,8 @@ _SETTLE = "crm_resource --wait --timeout=60s"
 # Seconds: Pacemaker's monitor interval, and a round of the health service.
 _MONITOR_SECONDS, _ROUND_SECONDS = 5, 2
 _AGENT = "OCF_ROOT=/usr/lib/ocf OCF_RESKEY_group=main /usr/lib/ocf/resource.d/cloudvip/vips"
-_UNTIL_RECORDED = 'while [ "$(ls /run/cloudvip/events)" ] || pgrep -f "cloudvip histor[y]" >&2; do sleep 0.05; done'
+_IS_RECORDING = '[ "$(ls /run/cloudvip/events)" ] || pgrep -f "cloudvip histor[y]" >&2'
+_UNTIL_RECORDED = f"timeout 30 sh -c 'while {_IS_RECORDING}; do sleep 0.05; done'"
 
 
 def claim(site: Site) -> float:
