@@ -219,7 +219,7 @@ def _add(texts: dict[str, list[str]], text: str, host: str) -> None:
 
 
 def _headed(text: str, hosts: list[str]) -> str:
-    names = ", ".join(filter(None, hosts))
+    names = ", ".join(sorted(filter(None, hosts)))
     return f"{names}:\n{text}" if names else text
 
 

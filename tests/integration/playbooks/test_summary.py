@@ -34,6 +34,15 @@ def test_the_summary_shows_the_failure_of_the_rescue_and_not_that_of_its_block(t
     assert "no such package" not in said
 
 
+def test_the_summary_names_the_hosts_of_a_text_in_one_order_whichever_answers_first(tmp_path: Path) -> None:
+    tasks = [{"ansible.builtin.debug": {"msg": "The message"}}, fail("The failure")]
+    plays = [{"hosts": "b,a", "gather_facts": False, "throttle": 1, "tasks": tasks}]
+
+    said = last_lines(play(tmp_path, plays, {"all": {"hosts": {"a": {}, "b": {}}}}))
+
+    assert said.strip() == "a, b:\nThe message\n\na, b:\nThe failure"
+
+
 def change(name: str, **more: object) -> dict[str, object]:
     return {"name": name, "ansible.builtin.set_fact": {"done": True}, "changed_when": True, **more}
 
