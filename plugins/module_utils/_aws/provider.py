@@ -146,7 +146,8 @@ class AwsProvider:
         read = partial(groups.rule_set, nodes=self._interfaces(found)) if groups else denied
         serving = (key for key in self._cluster.serving if key in found.interfaces)
         return security_view(
-            {key: [read(each["GroupId"]) for each in found.interfaces[key]["Groups"]] for key in serving}
+            {key: [read(each["GroupId"]) for each in found.interfaces[key]["Groups"]] for key in serving},
+            for_ports=[each.id for each in groups.port_groups(self._cluster.name, ()).found] if groups else (),
         )
 
     def _interfaces(self, found: vpc.Vpc) -> list[str]:

@@ -34,6 +34,7 @@ class RuleSet(NamedTuple):
     """A security list or a security group.
 
     :param problem: why its rules could not be read; empty if they could
+    :param is_for_ports: whether its ownership tag shows that the cluster has made it for the VIPs' `ports`
     """
 
     kind: str
@@ -41,6 +42,7 @@ class RuleSet(NamedTuple):
     name: str = ""
     rules: tuple[Rule, ...] = ()
     problem: str = ""
+    is_for_ports: bool = False
 
     def __str__(self) -> str:
         return f"the {self.kind} {self.name!r} ({self.id})" if self.name else f"the {self.kind} {self.id}"
@@ -49,7 +51,7 @@ class RuleSet(NamedTuple):
     def of(cls, data: Mapping[str, Any]) -> RuleSet:
         """Parse an entry of `sets` in the result of `security_view`."""
         rules = (Rule._make(tuple(part) if isinstance(part, list) else part for part in rule) for rule in data["rules"])
-        return cls(data["kind"], data["id"], data["name"], tuple(rules), data["problem"])
+        return cls(**{**data, "rules": tuple(rules)})
 
 
 # Returns the name and the rules of the list or group with an ID. Raises ModuleError.
@@ -77,6 +79,7 @@ def security_view(
     needs_stateless: bool = False,
     address_pairs: Mapping[str, Sequence[str]] | None = None,
     route_tables: Mapping[str, str] | None = None,
+    for_ports: Collection[str] = (),
 ) -> dict[str, Any]:
     """Return the key `security` of a module's result.
 
@@ -84,8 +87,10 @@ def security_view(
     :param needs_stateless: whether only stateless rules are known to admit a connection that another interface began
     :param address_pairs: the only foreign source addresses that an interface may send, for those that have a limit
     :param route_tables: the route tables that apply in place of a subnet's, by interface ID and by address
+    :param for_ports: the IDs of the groups that the cluster has made for its VIPs' `ports`
     """
-    every = {each.id: each for sets in interfaces.values() for each in sets or ()}
+    found = (each for sets in interfaces.values() for each in sets or ())
+    every = {each.id: each._replace(is_for_ports=each.id in for_ports) for each in found}
     return {
         "interfaces": {key: sets and [each.id for each in sets] for key, sets in interfaces.items()},
         "sets": {key: {**each._asdict(), "rules": list(map(_as_list, each.rules))} for key, each in every.items()},

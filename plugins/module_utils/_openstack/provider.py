@@ -215,12 +215,13 @@ class OpenStackProvider:
 
     def security(self) -> dict[str, Any]:
         """Return the security groups of the serving ports. Without port security, a port admits everything."""
-        ports = self._node_ports()
-        read = cache(partial(self._security_groups().rule_set, nodes=[port.id for port in ports.values()]))
+        ports, groups = self._node_ports(), self._security_groups()
+        read = cache(partial(groups.rule_set, nodes=[port.id for port in ports.values()]))
         serving = {key: ports[key] for key in self.cluster.serving if key in ports}
         return security_view(
             {key: list(map(read, p.security_group_ids)) if p.port_security else None for key, p in serving.items()},
             address_pairs={key: [pair.ip_address for pair in p.pairs] for key, p in serving.items() if p.port_security},
+            for_ports=[each.id for each in groups.port_groups(self._name, ()).found],
         )
 
     def _plan_group(self) -> Plan:

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
@@ -22,7 +21,6 @@ from .traffic import EVERYONE, ICMP, TCP, UDP, ConnectionSet, between, covering
 Data = Mapping[str, Any]
 
 _ICMPV6 = 58
-_FOR_PORTS = re.compile("cloudvip-.+-ports-.+")
 # The filter of a network that decides on the connections whose first packet passes its POD in this direction.
 FILTERS = {EGRESS: "inbound", INGRESS: "outbound"}
 # Administrators and the nodes themselves use these, so a rule for them says nothing about clients. The manuals of
@@ -82,7 +80,7 @@ class NodeInterface(NamedTuple):
     @property
     def forwarding_sets(self) -> tuple[RuleSet, ...]:
         """The lists and groups without that of the VIPs' `ports`, whose traffic a router does not forward."""
-        return tuple(each for each in self.sets if not _FOR_PORTS.fullmatch(each.name))
+        return tuple(each for each in self.sets if not each.is_for_ports)
 
 
 class Filter(NamedTuple):

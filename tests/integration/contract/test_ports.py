@@ -28,7 +28,7 @@ def opened(site, vip="shop"):
     view = SecurityView.of(site.step("examine", site.model())["security"])
     (link,) = (link for link in view.links if vip in (each["name"] for each in link.vips))
     rules = {
-        node: sorted(traffic_text(rule) for each in interface.sets if "-ports-" in each.name for rule in each.rules)
+        node: sorted(traffic_text(rule) for each in interface.sets if each.is_for_ports for rule in each.rules)
         for node, interface in link.interfaces.items()
     }
     assert rules == dict.fromkeys(site.nodes, rules["n1"])
@@ -54,6 +54,16 @@ def test_security_rules_follow_the_ports_listed_for_a_vip_and_a_teardown_removes
 
     site.teardown()
     assert cloud.snapshot() == before
+
+
+@pytest.mark.parametrize("cloud", ["oci", "openstack"], indirect=True)
+def test_a_renamed_security_group_is_not_taken_for_the_users_whose_ports_routers_forward(cloud):
+    site = shop(cloud, HTTPS)
+    site.run()
+
+    cloud.rename(next(key for key, each in cloud.snapshot().items() if "-ports-" in str(each)))
+
+    assert opened(site) == [HTTPS_RULE]
 
 
 @each_cloud

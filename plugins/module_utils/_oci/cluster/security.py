@@ -102,7 +102,8 @@ def view(snapshot: TenancySnapshot) -> dict[str, Any]:
 
     serving = [snapshot.vnics[key] for key in snapshot.cluster.serving if key in snapshot.vnics]
     sets = {vnic.id: sets_of(vnic) for vnic in serving}
-    return security_view(sets, needs_stateless=True, route_tables=_route_tables(snapshot, serving))
+    tables, for_ports = _route_tables(snapshot, serving), [each.id for each in snapshot.port_groups]
+    return security_view(sets, needs_stateless=True, route_tables=tables, for_ports=for_ports)
 
 
 def _route_tables(snapshot: TenancySnapshot, vnics: Sequence[Vnic]) -> dict[str, str]:

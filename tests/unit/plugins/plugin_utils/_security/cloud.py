@@ -86,7 +86,7 @@ class Cloud:
     @property
     def examined(self):
         interfaces = {f"{name}-{third}": self.sets(name, third) for name in self.facts for third in range(3)}
-        view = security_view(interfaces, self.needs_stateless, self.pairs, self.route_tables)
+        view = security_view(interfaces, self.needs_stateless, self.pairs, self.route_tables, for_ports=["ports"])
         security = describe(self.model, self.facts, view)
         return json.loads(json.dumps({"security": security}))
 

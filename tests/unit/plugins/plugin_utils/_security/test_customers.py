@@ -107,7 +107,7 @@ def with_ports(third=0, source=WORLD):
     vips[third] = {**vips[third], "ports": [{"port": 443, "from": source}]}
     cloud = customer(*vips)
     for node in cloud.facts:
-        cloud.own[node, third] = [RuleSet(GROUP, "own", "cloudvip-web-ports-x", (HTTPS._replace(peer=source),))]
+        cloud.own[node, third] = [RuleSet(GROUP, "ports", "any name", (HTTPS._replace(peer=source),))]
     return cloud
 
 
