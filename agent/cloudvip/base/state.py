@@ -143,7 +143,8 @@ class State:
         descriptor = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_TRUNC | os.O_NOFOLLOW, 0o600)
         try:
             with os.fdopen(descriptor, "w", encoding="ascii") as stream:
-                json.dump(data, stream)
+                # json.dump() has no C implementation, and a router's table may have megabytes.
+                stream.write(json.dumps(data))
                 if self._durable:
                     stream.flush()
                     os.fsync(descriptor)
