@@ -30,12 +30,10 @@ def needed(routing: ModelRouting) -> list[str]:
     """
     subnets = routing.get("subnets", ())
     modules = ["nf_tables"]
-    keys = {key for _vip, network in networks_of(subnets) for key in network}
-    if any(subnet["isolated"] for subnet in subnets):
+    has_customers = any({"mapped_to", "inbound", "outbound"} & {*network} for _vip, network in networks_of(subnets))
+    if any(subnet["isolated"] for subnet in subnets) or has_customers:
         modules += ["xfrm_user", "nft_fib_inet"]
-    if "mapped_to" in keys:
-        modules += ["xfrm_user"]
-    if keys & {"inbound", "outbound"} or routing.get("local_ports"):
+    if has_customers or routing.get("local_ports"):
         modules += ["xfrm_user", "nft_ct"]
     if any(subnet["snat"] for subnet in subnets):
         modules += ["xfrm_user", "nft_fib_inet", "nft_ct", "nft_nat", "nft_chain_nat"]

@@ -61,7 +61,13 @@ def chains_of(routing: Routing, interfaces: Sequence[Interface], isolated: Seque
     """
     chains: Chains = {name: [] for name in _HOOKS}
     if isolated:
-        _isolate(chains, set_of(interface_of(interfaces, vip) for vip in isolated))
+        # Match by interface, not by address, to catch spoofed sources and networks that the inventory does not list.
+        names = set_of(interface_of(interfaces, vip) for vip in isolated)
+        chains["forward"].append(f"iifname {names} oifname {names} counter drop")
+    # Mappings and filters find a network by its addresses, so a sender must not get past them with other ones.
+    guarded = [*isolated, *routing.mapped_or_filtered]
+    if guarded:
+        _check_sources(chains, set_of(interface_of(interfaces, vip) for vip in guarded))
     if routing.translated:
         _translate(chains, routing, interfaces, is_waiting)
     for alias in routing.aliases:
@@ -131,9 +137,7 @@ def update(chains: Chains, listed: str) -> str:
     return "".join(lines) + table(chains, set(present))
 
 
-def _isolate(chains: Chains, names: str) -> None:
-    # Match by interface, not by address, to catch spoofed sources and networks that the inventory does not list.
-    chains["forward"].append(f"iifname {names} oifname {names} counter drop")
+def _check_sources(chains: Chains, names: str) -> None:
     # Forward only from where a route leads back, be it ours or the user's. Before Linux 5.18, only prerouting can ask
     # that. ICMP errors come from any router on the way, and IPsec has checked the source of what it has decrypted.
     chains["reverse_path"] += [

@@ -120,14 +120,18 @@ class Routing(NamedTuple):
         return [subnet.vip for subnet in self.subnets if subnet.isolated]
 
     @property
+    def mapped_or_filtered(self) -> List[Vip]:
+        """The VIPs behind which a network is mapped or filtered."""
+        return [each.vip for each in self.subnets if any(n.is_mapped or n.is_filtered for n in each.networks)]
+
+    @property
     def networks(self) -> List[RoutedNetwork]:
         return [network for subnet in self.subnets for network in subnet.networks]
 
     @property
     def is_gated(self) -> bool:
         """True if the router translates, isolates or filters, and so must not forward without its nftables table."""
-        has_customers = any(network.is_mapped or network.is_filtered for network in self.networks)
-        return bool(self.translated or self.isolated or self.local_ports or has_customers)
+        return bool(self.translated or self.isolated or self.local_ports or self.mapped_or_filtered)
 
     @property
     def snat_addresses(self) -> List[str]:

@@ -264,6 +264,16 @@ def test_a_router_that_only_maps_or_only_filters_forwards_nothing_without_its_ta
     assert traffic.site.sh("router", "ip xfrm policy; ip route; nft list ruleset") == before
 
 
+@pytest.mark.parametrize("keys", [{"mapped_to": "100.64.1.0/24"}, {"outbound": []}], ids=list)
+def test_a_customer_cannot_evade_its_mapping_or_filter_by_sending_from_other_addresses(traffic, keys):
+    plain, unlisted = {"name": "c2", "destination": "172.16.2.0/24"}, {"destination": "172.16.9.0/24"}
+    traffic.configure({1: [{"name": "c1", "destination": "172.16.1.0/24", **keys}, plain]})
+    traffic.site.settle(1, [unlisted["destination"]])
+
+    assert traffic.open("udp", host(1, plain, 10), vendor(), 53)
+    assert not traffic.open("udp", host(1, unlisted, 10), vendor(), 54, is_expected=False)
+
+
 def test_a_removed_customer_loses_its_route_before_its_filter_and_leaves_nothing_in_the_table(traffic):
     traffic.configure({1: [customer(1, inbound=[])]})
     before = sorted(traffic.site.sh("router", "nft list ruleset").splitlines())
