@@ -2,17 +2,14 @@
 """A mapped and filtered customer, and routers that share the load."""
 
 import contextlib
-import socket
-import threading
 from collections import Counter
 
-from lab import paths
 from lab.connections import held
 from lab.control import Flow
-from lab.fabric import ns
 from lab.topology import ocid
 from tests.lab.routers.story import ADDRESSES, ALLOWED_PATHS, BOTH, KEEPALIVED, POD2, TRANSIT, reachable
 from tests.lab.support.lab import wait_until
+from tests.lab.support.leaks import repeating, udp_socket, waiting
 from tests.lab.support.recipe import on
 from tests.lab.support.traffic import ask, without_loss
 
@@ -34,31 +31,19 @@ def route(table, destination):
 @contextlib.contextmanager
 def counting_arrivals():
     """The vendor keeps sending to an open and a closed port of the customer. Yield what has arrived, by port."""
-    arrived, done = Counter(), threading.Event()
-    with contextlib.ExitStack() as stack:
+    arrived = Counter()
+    with udp_socket("vendor") as sender, udp_socket("customer4") as opened, udp_socket("customer4") as closed:
+        opened.bind((REAL, OPEN))
+        closed.bind((REAL, CLOSED))
 
-        def opened(client):
-            return stack.enter_context(ns.socket_in(paths.client_netns(client), socket.AF_INET, socket.SOCK_DGRAM))
+        def exchange():
+            # The vendor's route also leads the real addresses to the routers.
+            for destination in ((MAPPED, OPEN), (MAPPED, CLOSED), (REAL, CLOSED)):
+                sender.sendto(b".", destination)
+            arrived.update({OPEN: len([*waiting(opened)]), CLOSED: len([*waiting(closed)])})
 
-        sender, listeners = opened("vendor"), {port: opened("customer4") for port in (OPEN, CLOSED)}
-        for port, listener in listeners.items():
-            listener.bind((REAL, port))
-
-        def work():
-            while not done.wait(0.002):
-                for port, listener in listeners.items():
-                    # The vendor's route also leads the real addresses to the routers.
-                    for address in (MAPPED, REAL)[: 1 + (port == CLOSED)]:
-                        sender.sendto(b".", (address, port))
-                    with contextlib.suppress(BlockingIOError):
-                        while listener.recv(8, socket.MSG_DONTWAIT):
-                            arrived[port] += 1
-
-        thread = threading.Thread(target=work)
-        thread.start()
-        stack.callback(thread.join)
-        stack.callback(done.set)
-        yield arrived
+        with repeating(exchange):
+            yield arrived
 
 
 @on(*BOTH)

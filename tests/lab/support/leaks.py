@@ -2,7 +2,6 @@
 """Count the packets that reach a customer from another one, or from the vendor without SNAT."""
 
 import contextlib
-import itertools
 import socket
 import threading
 from dataclasses import dataclass
@@ -20,32 +19,50 @@ class Leaks:
     translated: int = 0
 
 
+def udp_socket(client):
+    return ns.socket_in(paths.client_netns(client), socket.AF_INET, socket.SOCK_DGRAM)
+
+
+def waiting(listener):
+    """Yield the data and the source of each datagram that has arrived."""
+    with contextlib.suppress(BlockingIOError):
+        while True:
+            data, (source, _port) = listener.recvfrom(64, socket.MSG_DONTWAIT)
+            yield data, source
+
+
+@contextlib.contextmanager
+def repeating(step):
+    """Call `step` about 500 times a second during the block."""
+    done = threading.Event()
+
+    def work():
+        while not done.wait(0.002):
+            step()
+
+    thread = threading.Thread(target=work)
+    thread.start()
+    try:
+        yield
+    finally:
+        done.set()
+        thread.join()
+
+
 @contextlib.contextmanager
 def counting_leaks():
-    """A customer and the vendor each send about 500 packets a second during the block."""
-    leaks, done = Leaks(), threading.Event()
-    with contextlib.ExitStack() as stack:
-
-        def opened(client):
-            return stack.enter_context(ns.socket_in(paths.client_netns(client), socket.AF_INET, socket.SOCK_DGRAM))
-
-        listener, senders = opened("customer2"), {client: opened(client) for client in ("customer1", "vendor")}
+    """A customer and the vendor keep sending to another customer during the block."""
+    leaks = Leaks()
+    with udp_socket("customer2") as listener, udp_socket("customer1") as customer, udp_socket("vendor") as vendor:
         listener.bind(CUSTOMER)
 
-        def work():
-            for client in itertools.cycle(senders):
-                senders[client].sendto(client.encode(), CUSTOMER)
-                with contextlib.suppress(BlockingIOError):
-                    while True:
-                        sender, (source, _) = listener.recvfrom(64, socket.MSG_DONTWAIT)
-                        leaks.between_customers += sender != b"vendor"
-                        leaks.untranslated += sender == b"vendor" and source != VIP
-                        leaks.translated += sender == b"vendor" and source == VIP
-                if done.wait(0.001):
-                    return
+        def exchange():
+            customer.sendto(b"customer", CUSTOMER)
+            vendor.sendto(b"vendor", CUSTOMER)
+            for sender, source in waiting(listener):
+                leaks.between_customers += sender != b"vendor"
+                leaks.untranslated += sender == b"vendor" and source != VIP
+                leaks.translated += sender == b"vendor" and source == VIP
 
-        thread = threading.Thread(target=work)
-        thread.start()
-        stack.callback(thread.join)
-        stack.callback(done.set)
-        yield leaks
+        with repeating(exchange):
+            yield leaks
