@@ -33,7 +33,7 @@ cloudvip_profile: balanced
 # cloudvip_failback_delay: 300
 
 # How the cluster makes sure that a silent node is off. `none` is sound for a cluster that only
-# serves VIPs, not for one that writes to a shared disk: that needs `oci` (docs/fencing.md).
+# serves VIPs, not for one that writes to a shared disk: that needs `oci` or `devices` (docs/fencing.md).
 cloudvip_fencing: none
 # `oci` lets a node stop every instance in its compartment, unless cloudvip_fencing_tag limits it. To accept that:
 # cloudvip_fencing_scope: compartment
@@ -46,7 +46,7 @@ cloudvip_forwarding: routed
 # of the subnet. The playbook finds interfaces and OCIDs itself. To add a VIP, add it here and run
 # the playbook again: the others lose no packet.
 # The routers' interfaces need security rules for each port that is to pass: for the vendor's network in the transit subnet,
-# and for the customers in each POD. The run prints those that it misses. See docs/security-rules.md.
+# and for the customers in each POD. The run prints the missing rules. See docs/security-rules.md.
 cloudvip_vips:
   - name: transit
     address: CHANGE_ME_TRANSIT_ADDRESS
@@ -75,7 +75,7 @@ cloudvip_vips:
     # routes:                     # rules of the VCN's route tables that lead to this VIP (IPv4
     #                             # only); makes the nodes routers
     #   - {route_table_id: ocid1.routetable.oc1.iad.aaaa, destination: 192.0.2.0/24}
-    # state: absent               # removes the VIP together with its object in the cloud
+    # state: absent               # removes the VIP and its object in the cloud; deleting its lines is refused
 
 # PODs whose VNICs are not attached yet: like a VIP, plus the subnet. Each node gets a VNIC there,
 # and its interface is configured permanently. If you attach the VNICs yourself, list the POD's
@@ -96,7 +96,8 @@ cloudvip_vips:
 #   - {name: stats, type: http, url: "http://127.0.0.1:8404/health"}    # status: 200
 #   - {name: dns, type: tcp, port: 53}                                  # host: 127.0.0.1
 #   - {name: disk, type: script, command: /usr/local/bin/disk-ok /srv}  # no shell
-#     # All of them take: interval: 2, timeout: 1 (seconds), fall: 2, rise: 2 (times in a row)
+#     # All of them take: interval: 2, timeout: 1 (seconds), fall: 2, rise: 2 (times in a row),
+#     # and `group`, which limits the check to one VIP group
 
 # Services that run only on the holder of the VIPs. A service's check counts only there.
 # cloudvip_services:
