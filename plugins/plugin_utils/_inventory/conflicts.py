@@ -4,8 +4,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
+from functools import cache, partial
 from typing import Any, NamedTuple
 
 from .._base.problems import Problems
@@ -27,20 +28,21 @@ class _UniqueValue(NamedTuple):
 class ClusterResources:
     """A cluster's name, VIPs and machines, which no other cluster may use.
 
+    :param read_vips: is called only if there is another cluster, because thousands of networks take a second
     :param facts: the ``cloudvip_vnic`` fact of each node that has one
     """
 
     name: str
-    vips: Sequence[VipEntry]
+    read_vips: Callable[[], Sequence[VipEntry]]
     facts: Mapping[str, Mapping[str, Any]]
 
     @classmethod
     def of(cls, name: str, nodes: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]]) -> ClusterResources:
         """Read a cluster's resources from its nodes' variables. The VIPs are taken from the first node."""
         variables = {node: hostvars[node] for node in nodes}
-        vips = present_vips(variables[nodes[0]], name, nodes)
+        read_vips = cache(partial(present_vips, variables[nodes[0]], name, nodes))
         facts = {node: (own.get("ansible_facts") or {}).get("cloudvip_vnic") for node, own in variables.items()}
-        return cls(name, vips, {node: fact for node, fact in facts.items() if fact})
+        return cls(name, read_vips, {node: fact for node, fact in facts.items() if fact})
 
 
 def between_clusters(
@@ -84,8 +86,8 @@ def conflicts_with(own: ClusterResources, earlier: Sequence[ClusterResources]) -
         if other.name != own.name and other.name.lower() == own.name.lower():
             expectation = f"a name that differs from '{other.name}' in more than its case, which the cloud ignores"
             problems.add("name of a cluster", own.name, expectation)
-        owners = {unique: vip.name for vip in other.vips for unique in _unique_values(vip)}
-        for vip in own.vips:
+        owners = {unique: vip.name for vip in other.read_vips() for unique in _unique_values(vip)}
+        for vip in own.read_vips():
             for unique in (each for each in _unique_values(vip) if each in owners):
                 expectation = unique.expectation.format(f"'{owners[unique]}' of cluster '{other.name}'")
                 problems.add(f"{unique.key} of VIP '{vip.name}' of cluster '{own.name}'", unique.value, expectation)

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from functools import cache
 from ipaddress import IPv4Network, collapse_addresses
 from typing import Any
 
@@ -56,11 +57,13 @@ def _replies(serving: Sequence[Mapping[str, Any]], networks: Sequence[str], rout
     """
     known = [*(port["subnet_cidr"] for port in serving), *networks]
     private = _PRIVATE_NETWORKS if any(port.get("way_out", True) for port in serving) else ()
-    return {"via_main_table": _collapsed([*known, *routed, *private]), "known_networks": _collapsed(known)}
+    return {"via_main_table": [*_collapsed(*known, *routed, *private)], "known_networks": [*_collapsed(*known)]}
 
 
-def _collapsed(networks: Sequence[str]) -> list[str]:
-    return [str(each) for each in collapse_addresses(each for each in map(IPv4Network, networks) if each.prefixlen > 1)]
+# A plan asks several times for each node, and there may be thousands of networks.
+@cache
+def _collapsed(*networks: str) -> tuple[str, ...]:
+    return tuple(map(str, collapse_addresses(each for each in map(IPv4Network, networks) if each.prefixlen > 1)))
 
 
 def _needing_routing_table(ports: Sequence[Mapping[str, Any]]) -> list[Mapping[str, Any]]:

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from functools import partial
+from functools import cached_property, partial
 from typing import Any
 
 from .._agent.site import former_names, site_changes
@@ -52,6 +52,11 @@ class ClusterInputs:
         """Take the cluster's name, its `nodes` as the inventory has them, and those that are listed as absent."""
         self._task, self.name, self.nodes, self.absent = task, name, nodes, list(absent)
 
+    @cached_property
+    def _vips(self) -> Any:
+        # Ansible needs most of a second to template thousands of networks.
+        return self._task.variable("node_vips")
+
     def check(self) -> None:
         """Validate the input without connecting to a node. Only the first node does so, for the whole cluster."""
         task, nodes, hosts = self._task, self.nodes, self._task.variables["ansible_play_hosts_all"]
@@ -83,7 +88,7 @@ class ClusterInputs:
     def running(self) -> Result:
         """Return the `model` of the configuration deployed on the nodes, or the `problem` that prevents building it."""
         facts = inputs.facts_of(self.nodes, self._task.hostvars, {})
-        found = review.deployed_model(self._task.variable("node_vips"), self.settings(facts=facts))
+        found = review.deployed_model(self._vips, self.settings(facts=facts))
         return {"model": sealed_model(found["model"])} if "model" in found else found
 
     def intended(self) -> Model:
@@ -98,7 +103,7 @@ class ClusterInputs:
         return inputs.settings_of(self._task.variable, self.name, self.nodes, self._task.hostvars, **more)
 
     def _review(self, settings: Settings) -> Result:
-        return review.review(self._task.variable("node_vips"), settings)
+        return review.review(self._vips, settings)
 
     def build(self, predicted: bool, remembered: Mapping[str, Any]) -> tuple[Result, list[str]]:
         """Return the `model` with its `site_changes` and `omissions`, and the validation errors.
@@ -114,7 +119,7 @@ class ClusterInputs:
         model = reviewed["model"]
         if names := former_names(model, facts):
             return {}, [renamed_cluster(model["cluster"], name) for name in names]
-        omitted = omissions(model, self._task.variable("node_vips"), settings, partial(self._is_written, settings))
+        omitted = omissions(model, self._vips, settings, partial(self._is_written, settings))
         omitted += [*unnamed_forwarding(model, settings), *model.get("split_paths", ())]
         omitted += cloud_of(model).excess_fencing(settings, self._task.variable)
         return {"model": sealed_model(model), "site_changes": site_changes(model, facts), "omissions": omitted}, []

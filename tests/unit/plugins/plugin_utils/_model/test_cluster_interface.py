@@ -148,7 +148,7 @@ def test_a_vip_may_not_change_the_interface_by_which_the_nodes_talk(key):
 
 def test_machines_of_one_vagrant_box_are_told_apart_from_one_machine_that_is_listed_twice():
     def refusals(facts):
-        return conflicts.conflicts_with(conflicts.ClusterResources("lan", [], facts), [])
+        return conflicts.conflicts_with(conflicts.ClusterResources("lan", list, facts), [])
 
     assert refusals(pair()) == []
     assert "the same instance as n1" in refusals({"n1": machine(1), "n2": machine(1)})[0]
