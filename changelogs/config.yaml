@@ -1,6 +1,7 @@
 ---
 changelog_filename_template: ../CHANGELOG.md
 changelog_filename_version_depth: 0
+changelog_nice_yaml: true
 changes_file: changelog.yaml
 changes_format: combined
 ignore_other_fragment_extensions: true

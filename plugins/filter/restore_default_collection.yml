@@ -3,7 +3,7 @@ DOCUMENTATION:
   name: restore_default_collection
   author: The cloudvip authors (!UNKNOWN)
   version_added: "0.9.0"
-  short_description: Keep the collection's roles from replacing those of an importing playbook
+  short_description: Keep the collection's roles from replacing those of an importing playbook (internal)
   description:
     - This filter is internal to the collection's playbooks.
     - C(import_playbook) makes the imported playbook's collection the default for the rest of the run. A role or module of the user's with a
