@@ -175,6 +175,12 @@ esac
 _numbers = count()
 
 
+def vip_on(interface: str) -> dict[str, Any]:
+    """Return the part of a model's VIP that the role reads."""
+    address = {"near": ADDRESSES[VIP][0], "far": "198.51.100.50"}[interface]
+    return {"address": address, "bindings": {NODE: {"interface": interface}}}
+
+
 class Host:
     """A node with a firewall, and sockets that show which packets pass it."""
 
@@ -415,7 +421,7 @@ class Host:
         answers = [*engines.split(), *["inactive"] * 8]
         (self.root / "engines").write_text("".join(f"{answer}\n" for answer in answers))
         addresses = dict(zip((NODE, "v4", "v6"), (ADDRESSES[NODE][0], *ADDRESSES[PEER]), strict=True))
-        vips = [{"bindings": {NODE: {"interface": name}}} for name in ("near", "far")]
+        vips = [vip_on(name) for name in ("near", "far")]
         model = {
             "engine": "pacemaker",
             "router": True,

@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 
-from tests.integration.roles.firewall.hosts import ADDRESSES, ALL, NODE, PEER, STRANGER, Host
+from tests.integration.roles.firewall.hosts import ADDRESSES, ALL, NODE, PEER, STRANGER, Host, vip_on
 from tests.unit.interpreter import ROOT
 
 pytestmark = [pytest.mark.slow, pytest.mark.root, pytest.mark.ansible]
@@ -170,7 +170,7 @@ NARROWER = {
     "nodes": [NODE, "new4", "new6"],
     "addresses": {NODE: ADDRESSES[NODE][0], "new4": ADDRESSES[STRANGER][0], "new6": ADDRESSES[STRANGER][1]},
     "forwarding": "routed",
-    "groups": [{"vips": [{"bindings": {NODE: {"interface": "near"}}}]}],
+    "groups": [{"vips": [vip_on("near")]}],
 }
 
 
@@ -273,7 +273,7 @@ def test_the_interface_of_a_removed_pod_leaves_its_firewalld_zone_only_in_the_en
     firewalld: Host,
 ) -> None:
     facts = {"cloudvip_vnic": {"vnics": [{"interface": name, "owned": True} for name in ("near", "far")]}}
-    model = {"groups": [{"vips": [{"bindings": {NODE: {"interface": "near"}}}]}]}
+    model = {"groups": [{"vips": [vip_on("near")]}]}
     removed = []
     with firewalld.make():
         firewalld.play("main")

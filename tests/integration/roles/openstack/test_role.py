@@ -73,7 +73,7 @@ def test_the_role_builds_examines_and_removes_a_cluster_without_printing_the_fen
     cloud, second = site.cloud, site.cloud.machines["m2"].id
     hypervisor.reset({node: fact["instance_id"] for node, fact in site.facts.items()})
     site.vips.append({"name": "blog", "address": f"{BLOG}/24", "public_ip": True})
-    site.variables |= {**FENCING, "fencing_cloud": "power"}
+    site.variables |= {**FENCING, "fencing_cloud": "power", "fencing_scope": "project"}
     warning, before = f"has the distributed router {add_distributed_router(cloud).id}", cloud.snapshot()
     stored = {"assert": {"that": "openstack_fencing_credential.secret | length == 5"}, "run_once": True}
 
