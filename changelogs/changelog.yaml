@@ -339,6 +339,9 @@ releases:
         - FRR 10.2 and newer went on announcing the networks of a POD whose interface
           was lost, because the ``unreachable`` routes matched the documented route
           map. The upgrade replaces these routes, and FRR announces each network anew.
+        - If a pair's standby was in maintenance and a split ended, the holder could
+          carry out the standby's request to fence it, and stay off. A node no longer
+          fences itself.
         - If a teardown or a change of engine was interrupted while an operator had
           stopped Pacemaker on one node, the other nodes stopped and disabled theirs.
           They now leave maintenance mode and fail over again.

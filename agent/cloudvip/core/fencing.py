@@ -54,6 +54,14 @@ class Fencing:
         power = self._power
         return power.require_known(power.state(instance_id, self._deadline(ANSWER_SECONDS))) in power.off.done
 
+    def refuse_own_node(self, name: str) -> None:
+        """Raise CloudError if the target is this node, which could neither confirm that it is off nor start again.
+
+        Pacemaker asks the target when all its peers have refused, as one in maintenance does.
+        """
+        if self._config and not self._config.has_foreign_engine and name == self._config.node:
+            raise CloudError(ErrorKind.FATAL, "a node does not fence itself")
+
     def refuse_without_address(self) -> None:
         """Raise CloudError if this node must not fence, because it lost its peers by losing its own IP address.
 

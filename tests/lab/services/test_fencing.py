@@ -134,7 +134,10 @@ def test_pacemakers_node_maintenance_prevents_fencing_in_both_directions(cluster
     cluster.sh(holder, "dpkg --status pcs || apt-get install --yes --no-install-recommends pcs")
     cluster.sh(holder, f"pcs node maintenance {standby}")
     try:
-        since = int(time.time())
+        # When the standby has refused, Pacemaker asks the holder itself.
+        assert not cluster.succeeds(standby, f"stonith_admin --reboot {holder}")
+        assert cluster.powered_off() == []
+        since = int(time.time()) + 1
         cluster.hit("partition", holder)
         for node in cluster.nodes:
             wait_until(f"{node} to try", functools.partial(refuses, cluster, node, since), 60)

@@ -77,6 +77,7 @@ def _act(options: Dict[str, str], output: TextIO, errors: TextIO, connect: Calla
         if action in ("off", "reboot"):
             _refuse_in_maintenance(fencing, name, by_cluster="nodename" in options)
             if "nodename" in options:
+                fencing.refuse_own_node(name)
                 fencing.refuse_without_address()
         return _run(fencing, action, plug, name, output, by_cluster="nodename" in options)
     except (CloudError, ConfigError, OSError, TimedOutError) as error:

@@ -190,6 +190,16 @@ def test_a_node_in_maintenance_fences_only_on_a_manual_command(agent: Agent) -> 
     assert (agent.run("", "-o", "off", "-n", VICTIM)[0], agent.victim) == (0, "STOPPED")
 
 
+@pytest.mark.parametrize("action", ["off", "reboot"])
+def test_a_node_does_not_fence_itself_when_its_peer_has_refused_to(agent: Agent, action: str) -> None:
+    agent.file.write_text(json.dumps({**json.loads(agent.file.read_text()), "node": "vr1"}))
+
+    code, _, errors = agent.run(action, nodename="vr1", plug=ocid("instance", "vr1"))
+
+    assert (code, agent.clock.actions) == (1, [])
+    assert "does not fence itself" in errors
+
+
 def test_in_an_existing_cluster_a_reboot_always_restarts_the_node(agent: Agent) -> None:
     agent.file.write_text(json.dumps({**json.loads(agent.file.read_text()), "foreign_engine": True}))
 
