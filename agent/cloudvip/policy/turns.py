@@ -14,6 +14,8 @@ from cloudvip.engines.exchange import HealthMessage
 
 # Seconds between two queries of the API, and the timeout of one.
 _INTERVAL, _CLOUD_TIMEOUT = 20.0, 10.0
+# Seconds after a turn in which a peer's cached message may date from before it, and name the former holder.
+_CACHED = 10.0
 
 
 class TurnReview:
@@ -51,6 +53,8 @@ class TurnReview:
             record = self._mover.record(name).read()
             if record.failed and not self._mover.state.has_claim(name):
                 unanswered += [name] if record.unanswered() else []
+                if 0 <= self._mover.clock.monotonic() - record.released_at < _CACHED:
+                    continue
                 holders = (
                     h for h in others.values() if name in h.held and name in h.fitness and name not in h.starting
                 )

@@ -134,6 +134,14 @@ def test_a_dead_third_node_is_no_reason_to_move_for_a_shared_defect(engine, monk
 
 
 @engines
+def test_the_former_holder_s_last_message_gives_no_survivor_a_second_turn(engine, monkeypatch, tmp_path):
+    faults = Fault(cases.REFUSED, ALL, START, END, POD2, 400), Fault(cases.DEAD, ("n1",), START + 40, END)
+    turns = play(Case(ALL, ROUTED, faults), engine, monkeypatch, tmp_path).turns["main"]
+
+    assert [name for at, name in turns if at < END] == ["n1", "n2", "n3"]
+
+
+@engines
 def test_a_silent_node_gets_the_group_before_one_with_the_holder_s_defect(engine, monkeypatch, tmp_path):
     shared = Fault(cases.NO_CARRIER, ALL[:2], START, LATER, "eth1")
     case = Case(ALL, SEVERAL, (shared,), defects=(defect(cases.NO_HEALTH, ALL[2:]),))
