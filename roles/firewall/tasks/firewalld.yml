@@ -45,15 +45,8 @@
   when: not (ansible_check_mode and __firewall_installed is changed)
 
 - name: Firewalld | Add the zones to the policies, now that firewalld is running and can report them
+  ansible.builtin.include_tasks: zones.yml
   when: not __firewall_plan.firewalld_runs and not ansible_check_mode
-  block:
-    - name: Firewalld | Read the zones
-      ansible.builtin.include_tasks: plan.yml
-
-    - name: Firewalld | Write the policies with the zones
-      cloudvip.ha.templates:
-        record: firewall
-        files: "{{ __firewall_files }}"
 
 - name: Firewalld | Check the configuration
   ansible.builtin.command:
