@@ -44,6 +44,7 @@
     loop_var: __firewall_unit
   when: not (ansible_check_mode and __firewall_installed is changed)
 
+# zones.yml replaces __firewall_plan. Ansible evaluates the condition of an include once, but that of a block for each task.
 - name: Firewalld | Add the zones to the policies, now that firewalld is running and can report them
   ansible.builtin.include_tasks: zones.yml
   when: not __firewall_plan.firewalld_runs and not ansible_check_mode

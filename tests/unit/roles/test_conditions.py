@@ -28,6 +28,7 @@ def test_no_task_changes_the_condition_under_which_the_rest_of_its_block_runs():
         for file in FILES
         for outer in flattened(parse_yaml(file.read_text()), file.parent)
         if "ansible.builtin.include_tasks" not in outer
+        # The last task may change the condition, because no task follows it.
         for task in flattened(inner_tasks(outer, file.parent)[:-1], file.parent)
         if {task.get("register"), *task.get("ansible.builtin.set_fact", ())}
         & set(re.findall(r"\w+", str(outer.get("when", ""))))
