@@ -29,6 +29,8 @@ _CUSTOMERS, _FLOWS, _PORT = 2000, 2000, 514
 _BATCH = 250
 # Turns for each repetition. Many short ones let the routers share the machine's changes of speed.
 _TURNS = 3
+# Each is used once: a second packet from the same port would belong to an open connection. That limits the turns.
+_NEW_PORTS = range(1024 + _FLOWS, 65536)
 _CLIENT, _SNAT_ADDRESS = IPv4Network(VENDOR)[20].packed, socket.inet_aton("10.0.1.4")
 _Frames = Sequence[tuple[socket.socket, bytes]]
 
@@ -66,7 +68,7 @@ class _Router:
     def __init__(self, machines: Site, customers: int, busy: int, stack: contextlib.ExitStack) -> None:
         self._site, self._customers = machines, customers
         self._configure(customers)
-        self._ports = itertools.cycle(range(1024 + _FLOWS, 65536))
+        self._ports = iter(_NEW_PORTS)
         self._links = []
         for side in (0, 1):
             # Nobody has this MAC address, so a forwarded packet causes no more work.
@@ -124,14 +126,14 @@ def customers(repetitions: int, runs: int) -> list[Measure]:
     """Compare a router that has thousands of customers with one that has a single one. Raises BenchError."""
     with contextlib.ExitStack() as stack:
 
-        def router(count: int, busy: int) -> _Router:
+        def router(size: int, busy: int) -> _Router:
             directory = Path(stack.enter_context(tempfile.TemporaryDirectory()))
-            return _Router(stack.enter_context(site(directory)), count, busy, stack)
+            return _Router(stack.enter_context(site(directory)), size, busy, stack)
 
         one, many, spread = router(1, 1), router(_CUSTOMERS, 1), router(_CUSTOMERS, _CUSTOMERS)
-        found = []
+        found, count = [], min(_TURNS * repetitions, len(_NEW_PORTS) // _FLOWS)
         for name, work in (("a packet", _Router.packets), ("a new connection", _Router.connections)):
-            base, same, cold = _in_turns(_TURNS * repetitions, work, (one, many, spread), "µs")
+            base, same, cold = _in_turns(count, work, (one, many, spread), "µs")
             found.append(Measure(f"{name}, {_CUSTOMERS:,} customers", "one customer", same, base, 1 / 0.9))
             # Each packet finds its customer's route, rules and counters outside of the processor's nearest caches.
             found.append(Measure(f"{name}, to each of them in turn", "one customer", cold, base, None))
