@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`make bench`: compare cloudvip with other tools and with its previous release, side by side in the lab."""
+"""`make bench`: compare cloudvip with other tools and with its earlier releases, side by side in the lab."""

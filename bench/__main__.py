@@ -129,7 +129,7 @@ def _measure_certainty(results: Results, cuts: int) -> None:
 
 
 def _measure_against_release(results: Results, only: Part | None, runs: int, cuts: int) -> None:
-    before = provisioning.Site([], step(provisioning.BASELINE, provisioning.previous_release))
+    before = provisioning.Site([], step(provisioning.BASELINE, provisioning.earlier_release))
     now = provisioning.Site(["--name", "now"], ROOT)
     try:
         first_runs = step("first runs", lambda: provisioning.first_runs(before, now))
@@ -160,7 +160,7 @@ def main(
     ] = None,
     output: Annotated[Path, typer.Option("--json", help="Where the results go as JSON.")] = CACHE / "results.json",
 ) -> None:
-    """Measure cloudvip's node agent, failovers and playbooks in the lab, against other tools and the previous release.
+    """Measure cloudvip's node agent, failovers and playbooks in the lab, against other tools and earlier releases.
 
     Fails if a measurement exceeds its budget (the highest acceptable value).
     """

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Compare the CPU, memory, processes and journal lines of idle routers with those of the previous release."""
+"""Compare the CPU, memory, processes and journal lines of idle routers with those of release 0.7.0."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
-from bench.provisioning import BASELINE, previous_release
+from bench.provisioning import BASELINE, earlier_release
 from bench.rig import COMMAND, ROOT, host
 from bench.stats import Measure, Series, Unit
 
@@ -17,7 +17,7 @@ ENGINE_UNITS = ("corosync", "pacemaker", "keepalived")
 _NODES = ("vr1", "vr2", "vr3")
 # Seconds: each timer fires in this time. Before it, a node has to calm down after the playbook's run.
 _WATCHED, _SETTLING = "300", "90"
-# The most CPU time, as a share of the previous release's.
+# The most CPU time, as a share of that of release 0.7.0.
 _CPU_BUDGETS = {"standby": 0.5, "holder": 0.7}
 _PROCESSES, _LINES = 100, 200
 Usage = Mapping[str, Any]
@@ -68,7 +68,7 @@ def _measures(engine: str, role: str, ours: Usage, theirs: Usage) -> Iterator[Me
 
 def idle(engine: str) -> list[Measure]:
     """Build routers with both versions, and watch them at the same time. Raises BenchError."""
-    labs = {("lab", "--name", "now"): ROOT, ("lab",): previous_release()}
+    labs = {("lab", "--name", "now"): ROOT, ("lab",): earlier_release()}
     try:
         with ThreadPoolExecutor() as pool:
             watches = list(pool.map(lambda lab: _build(lab, labs[lab], engine), labs))

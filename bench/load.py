@@ -15,7 +15,7 @@ from typing import NamedTuple, TypeVar
 import yaml
 
 from bench.idle import ENGINE_UNITS
-from bench.provisioning import previous_release
+from bench.provisioning import earlier_release
 from bench.rig import CACHE, COMMAND, ROOT, BenchError, host, new_lab
 from bench.stats import Measure, Series, Unit
 
@@ -156,4 +156,4 @@ def measures(engine: str, ours: dict[str, Trial], theirs: dict[str, Trial]) -> I
 
 def load(engine: str) -> list[Measure]:
     """Try the loads with this version, and then with the earlier release. Raises BenchError."""
-    return list(measures(engine, trials(ROOT, engine), trials(previous_release(_RELEASE), engine)))
+    return list(measures(engine, trials(ROOT, engine), trials(earlier_release(_RELEASE), engine)))
