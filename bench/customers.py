@@ -29,7 +29,7 @@ _CUSTOMERS, _FLOWS, _PORT = 2000, 2000, 514
 _BATCH = 250
 # Turns for each repetition. Many short ones let the routers share the machine's changes of speed.
 _TURNS = 3
-# Each is used once: a second packet from the same port would belong to an open connection. That limits the turns.
+# The source ports of new connections. A port that is used again belongs to an open one, so this range limits the turns.
 _NEW_PORTS = range(1024 + _FLOWS, 65536)
 _CLIENT, _SNAT_ADDRESS = IPv4Network(VENDOR)[20].packed, socket.inet_aton("10.0.1.4")
 _Frames = Sequence[tuple[socket.socket, bytes]]

@@ -31,8 +31,6 @@ _INSTALLED = (
     "/etc/systemd/system/cloudvip-token.*",
 )  # fmt: skip
 _PACKAGES = ("python3", "openssl", "iproute2")
-# The resource agent asks corosync whether the node has quorum. Every node on which Pacemaker runs it has corosync.
-_ENGINE = "corosync"
 
 
 @dataclass(frozen=True)
@@ -211,7 +209,7 @@ def size(rig: Rig) -> Measure:
 def packages(rig: Rig) -> tuple[Measure, list[str]]:
     """Count and list the unexpected Debian packages whose files cloudvip's node agent uses.
 
-    Expected are those in _PACKAGES, Debian's essential packages, the dependencies of both, and _ENGINE itself.
+    Expected are those in _PACKAGES, Debian's essential packages, and the dependencies of both.
     """
     ocf = {**OCF_ENVIRONMENT, "OCF_RESKEY_group": "one", "OCF_RESKEY_CRM_meta_timeout": "60000"}
     files: set[str] = set()
@@ -233,8 +231,8 @@ def packages(rig: Rig) -> tuple[Measure, list[str]]:
         known[name] = parse_depends(depends)
         if essential == "yes":
             roots.add(name)
-    beyond = sorted(owners - required(known, roots) - {_ENGINE})
-    name = f"packages beyond {', '.join(_PACKAGES)}, {_ENGINE}"
+    beyond = sorted(owners - required(known, roots))
+    name = f"packages beyond {', '.join(_PACKAGES)}"
     return Measure(name, "", Series((float(len(beyond)),), "packages"), None, 0), beyond
 
 
