@@ -20,7 +20,7 @@ from typing import Any, TypeVar
 from lab.cloud.api import create_api
 from lab.cloud.auth import TOKEN_TTL, Authenticator
 from lab.cloud.faults import Fault, Faults
-from lab.cloud.http import server
+from lab.cloud.http import Server, server
 from lab.cloud.imds import create_imds
 from lab.cloud.names import ADMINISTRATOR_ID, TENANCY_ID
 from lab.cloud.pki import Pki, ensure
@@ -52,6 +52,7 @@ class Running:
     faults: Faults
     _metadata_urls: dict[str, str]
     _loop: asyncio.AbstractEventLoop
+    _servers: list[Server]
 
     @property
     def federation_endpoint(self) -> str:
@@ -76,6 +77,18 @@ class Running:
     def fault(self, **fault: Any) -> Fault:
         """Inject a fault. The keywords are the JSON keys described in lab.cloud.faults."""
         return self.call(self.faults.add, Fault.from_json(fault))
+
+    def hang_up(self) -> None:
+        """Clear the faults, abort all connections, and wait until their requests have ended and are in `events`."""
+
+        async def abort() -> None:
+            self.faults.clear()
+            states = [each.server_state for each in self._servers]
+            for connection in [each for state in states for each in state.connections]:
+                connection.transport.abort()
+            await asyncio.gather(*(task for state in states for task in state.tasks))
+
+        self.do(abort())
 
     def reset(self) -> None:
         """Restore the cloud's initial state, and clear the faults and the events."""
@@ -159,6 +172,7 @@ def running(
         faults=faults,
         _metadata_urls={i.name: f"http://{urls[i.name]}/opc/v2" for i in topology.instances},
         _loop=loop,
+        _servers=[*servers.values()],
     )
 
     async def serve() -> None:

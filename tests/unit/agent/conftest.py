@@ -7,6 +7,7 @@ import io
 import json
 import os
 import socket
+import threading
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack
 from functools import cache
@@ -29,7 +30,7 @@ from cloudvip.engines.engine import EngineStatus
 from lab.cloud.testing import Running, running
 from lab.topology import Topology
 from tests.unit.agent.emulated import Node, allow, reserve
-from tests.unit.agent.fakes import OTHER_VNIC, POD1, TRANSIT, FakeClock, FakeDriver, FakeIp, FakeLog
+from tests.unit.agent.fakes import OTHER_VNIC, POD1, TRANSIT, FakeClock, FakeDriver, FakeIp, FakeLog, until
 from tests.unit.agent.faults.pacemaker import Pacemaker
 from tests.unit.agent.faults.steps import SteppedCluster
 from tests.unit.agent.tapped import TappedCloud
@@ -209,6 +210,7 @@ def cloud(reachable: Running, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -
     yield tapped
     # Without the CA file, threads that this test leaves running cannot reach the cloud during the next test.
     tapped.ca_file.unlink()
+    reachable.hang_up()
 
 
 @pytest.fixture
@@ -272,11 +274,15 @@ def served(topology: Topology, keys: Path) -> Iterator[Running]:
 
 
 @pytest.fixture
-def lab(reachable: Running) -> Running:
+def lab(reachable: Running) -> Iterator[Running]:
     """The emulated OCI with the VIPs' private IPs reserved, and without any policy."""
     reachable.reset()
     reserve(reachable)
-    return reachable
+    before = set(threading.enumerate())
+    yield reachable
+    # The agent abandons the thread of a call that hangs. Its requests must not show among the next test's events.
+    reachable.hang_up()
+    until(lambda: before.issuperset(threading.enumerate()))
 
 
 @pytest.fixture

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import socket
 import time
 from collections.abc import Callable
 from dataclasses import replace
@@ -29,6 +30,7 @@ from oci.identity.models import CreateDynamicGroupDetails, CreatePolicyDetails
 from lab.cloud.names import COMPARTMENT_ID, COMPARTMENTS, FURTHER_COMPARTMENT_ID, TENANCY_ID
 from lab.cloud.state import IPV6_PER_VNIC
 from lab.cloud.testing import Running
+from tests.unit.agent.fakes import until
 
 VIP = "172.20.136.140"
 
@@ -340,6 +342,17 @@ def test_a_dropped_request_changes_nothing_but_apply_then_fail_applies_the_chang
     other = UpdatePrivateIpDetails(vnic_id=vnic(lab, "vr2"))
     assert refusal(lambda: network.update_private_ip(created.id, other)) == (503, "ServiceUnavailable")
     assert network.get_private_ip(created.id).data.vnic_id == vnic(lab, "vr2")
+
+
+def test_a_hanging_request_is_in_the_events_as_soon_as_the_cloud_has_hung_up(lab):
+    lab.fault(effect="hang")
+    with socket.create_connection(("127.0.0.1", lab.plain_port)) as client:
+        client.sendall(b"GET /20160918/privateIps HTTP/1.1\r\nHost: lab\r\n\r\n")
+        until(lambda: lab.faults.items()[0].hits)
+
+        lab.hang_up()
+
+        assert [event["status"] for event in lab.events] == [0]
 
 
 def seconds_ahead(headers: Any) -> float:
