@@ -80,13 +80,13 @@ RUN sh /lab/install.sh && sh /lab/customize.sh
 ENTRYPOINT []
 STOPSIGNAL SIGRTMIN+3
 """
-# A chroot sees all processes of the machine, and the scripts of packages stop daemons by their path. That of polkitd
-# would stop the polkitd of the host and of every running node.
-_OWN_PROCESSES = ("unshare", "--pid", "--mount-proc", "--kill-child")
+# A chroot sees all processes of the machine. The postinst script of the package polkitd stops the daemon by its path,
+# so without a PID namespace, a build would stop polkitd on the host and in every running node.
+_PID_NAMESPACE = ("unshare", "--pid", "--mount-proc", "--kill-child")
 # --isolation chroot only needs root and the host's network. --no-hosts lets customize.sh write the image's /etc/hosts.
 # --layers=false makes deleted files really disappear.
 _PODMAN_BUILD = (
-    *_OWN_PROCESSES, "podman", "--runtime", "runc", "--cgroup-manager", "cgroupfs", "build", "--isolation", "chroot",
+    *_PID_NAMESPACE, "podman", "--runtime", "runc", "--cgroup-manager", "cgroupfs", "build", "--isolation", "chroot",
     "--network", "host", "--no-hosts", "--pull=missing", "--layers=false",
 )  # fmt: skip
 _EXCLUDED = ("/usr/share/doc/*", "/usr/share/man/*", "/usr/share/locale/*", "/usr/share/info/*")
@@ -267,7 +267,7 @@ def _build_from_debian(release: str, name: str, scratch: Path) -> None:
         ]
     tar = scratch / "rootfs.tar"
     command = [
-        *_OWN_PROCESSES, "mmdebstrap", "--mode=root", "--variant=minbase", f"--include={_packages(release)}",
+        *_PID_NAMESPACE, "mmdebstrap", "--mode=root", "--variant=minbase", f"--include={_packages(release)}",
         # Exclude these paths from the image with a hook. With the option --dpkgopt, mmdebstrap would start a slow
         # Python filter for each essential package.
         *(f'--extract-hook=rm -rf "$1"{pattern}; echo "path-exclude={pattern}" >>"$1"{_DPKG}' for pattern in _EXCLUDED),

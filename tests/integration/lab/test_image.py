@@ -2,7 +2,6 @@
 """A build of a node image leaves the other processes of the machine alone."""
 
 import os
-from pathlib import Path
 
 import pytest
 
@@ -22,7 +21,7 @@ BUILDS = {
 @pytest.mark.parametrize("build", BUILDS)
 def test_the_scripts_of_packages_see_no_process_outside_of_the_build(build, ca, tmp_path, monkeypatch):
     seen = tmp_path / "seen"
-    builder = f'#!/bin/sh\ncase "$*" in *--mode=root* | *" build "*) cat /proc/[0-9]*/comm >{seen} || true ;; esac\n'
+    builder = f'#!/bin/sh\ncase "$*" in *--mode=root* | *" build "*) echo /proc/[0-9]* >{seen} ;; esac\n'
     for program in ("mmdebstrap", "podman"):
         (tmp_path / program).write_text(builder)
         (tmp_path / program).chmod(0o755)
@@ -30,4 +29,4 @@ def test_the_scripts_of_packages_see_no_process_outside_of_the_build(build, ca, 
 
     BUILDS[build](ca)
 
-    assert Path("/proc/self/comm").read_text().strip() not in seen.read_text().splitlines()
+    assert seen.read_text().split() == ["/proc/1"]
