@@ -189,21 +189,27 @@ def detach(work: Callable[[], object]) -> None:
         os.setsid()
         # Do not inherit the SIGHUP handler with which the keepalived consumer reloads.
         signal.signal(signal.SIGHUP, signal.SIG_DFL)
-        null = os.open("/dev/null", os.O_RDWR)
-        for stream in range(3):
-            os.dup2(null, stream)
-        # Close inherited files before the parent continues, because one of them is the group's lock.
-        for descriptor in os.listdir("/proc/self/fd"):
-            is_archive = any(entry.startswith(f"/proc/self/fd/{descriptor}/") for entry in sys.path)
-            if int(descriptor) > 2 and not is_archive:
-                with contextlib.suppress(OSError):
-                    os.close(int(descriptor))
+        # Do this before the parent continues, because one of the files is the group's lock.
+        _drop_inherited_files()
         if not os.fork():
             work()
     except Exception as error:
         crash.report(error)
     finally:
         os._exit(0)
+
+
+def _drop_inherited_files() -> None:
+    """Point all inherited descriptors at /dev/null, except that of the program's archive.
+
+    Closing them would free their numbers, which libc's syslog() and inherited objects still use. A new file could
+    then get such a number, and be written to or closed by mistake.
+    """
+    null = os.open("/dev/null", os.O_RDWR)
+    for descriptor in map(int, os.listdir("/proc/self/fd")):
+        is_archive = any(entry.startswith(f"/proc/self/fd/{descriptor}/") for entry in sys.path)
+        if descriptor != null and not is_archive:
+            os.dup2(null, descriptor, inheritable=descriptor <= 2)
 
 
 def leave(status: int) -> NoReturn:

@@ -235,9 +235,10 @@ def run_checks_as_user(checks: Sequence[Check], seconds: float = math.inf) -> Di
         return run_checks(checks, seconds)
     import pwd
 
-    # The child process may need these modules. Load them now, because only root can read the open archive.
-    for module in ("arguments", "migrations", "process"):
-        importlib.import_module(f"cloudvip.base.{module}")
+    # The child process may need these modules. Load them now, because only root can read the open archive, and because
+    # a child cannot load a library if another thread was loading one at the moment of the fork.
+    for module in ("cloudvip.base.arguments", "cloudvip.base.migrations", "cloudvip.base.process", "subprocess"):
+        importlib.import_module(module)
 
     try:
         account = pwd.getpwnam(name)

@@ -74,7 +74,8 @@ def unless_released(node: LocalNode, name: str, lock: Lock, result: Result) -> R
     """Return `result`, or, if the group was released during the work, remove its VIPs and return NOT_RUNNING."""
     if not lock.released():
         return result
-    remove_addresses(node, name)
+    if remove_addresses(node, name):
+        node.log.warning(f"{name}: its addresses are removed again: {lock.released()}")
     return Result(Outcome.NOT_RUNNING, lock.released())
 
 

@@ -5,6 +5,7 @@ import time
 
 import pytest
 
+from tests.lab.routers.faults import MARGIN, assert_served, cut_link
 from tests.lab.routers.story import KEEPALIVED, OF_POD2, POD2, TRANSIT, UNFENCED, UNWELL
 from tests.lab.support.inventories import extra
 from tests.lab.support.lab import wait_until
@@ -37,6 +38,26 @@ def test_without_a_pods_vnics_the_other_customers_are_served_also_after_a_power_
         cluster.control.nemesis("kill", old)
         wait_until("a takeover", lambda: holder_of(cluster) != old and traffic.answers())
         assert rests(cluster, traffic, 20)
+
+
+@on(KEEPALIVED, UNFENCED)
+def test_a_pods_link_that_goes_and_returns_on_all_nodes_costs_the_other_vips_no_packet(cluster):
+    # The holder has released the group once since its boot.
+    former_holders = set()
+    while (holder := cluster.holder) not in former_holders:
+        former_holders.add(holder)
+        cluster.sh(holder, "cloudvip move --temporary")
+        cluster.wait_until_well()
+    with Traffic(cluster, without=OF_POD2) as traffic:
+        for node in (*cluster.standbys, holder):
+            cut_link(cluster, node)
+        wait_until("the holder to notice", lambda: pending(cluster, holder))
+        cluster.heal()
+
+        wait_until("the confirmation", lambda: not pending(cluster, holder))
+        assert rests(cluster, traffic, 20)
+        assert_served(cluster.vip_ids, [holder], MARGIN)
+        assert traffic.lost() == {}
 
 
 @on(KEEPALIVED, UNFENCED)

@@ -1,49 +1,18 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A broken holder fails over, whatever else is wrong with the nodes or the cloud. The vendor's packets decide."""
 
-import contextlib
-import time
-
 import pytest
 
 from lab import app, defects
+from tests.lab.routers.faults import MARGIN, TURN, assert_served, cut_link, with_defect
 from tests.lab.routers.story import KEEPALIVED, OF_POD2, UNFENCED
 from tests.lab.support.engines import claims_of
 from tests.lab.support.lab import wait_until
 from tests.lab.support.recipe import on
-from tests.lab.support.traffic import Traffic, ask
+from tests.lab.support.traffic import Traffic
 
 pytestmark = on(KEEPALIVED, UNFENCED)
-# The interface of pod2. The heartbeat uses another.
-LINK = "ens6"
 APP_VIP = "10.0.0.44"
-# Seconds: the longest delay of a node's turn, and the time to notice a fault and to claim on a busy machine.
-TURN, MARGIN = 60, 20
-
-
-def cut_link(cluster, node):
-    """Unplug pod2's interface of a node, until `heal`."""
-    cluster.undo.append(lambda: cluster.control.nemesis("linkup", node, interface=LINK))
-    cluster.control.nemesis("linkdown", node, interface=LINK)
-
-
-@contextlib.contextmanager
-def with_defect(cluster, nodes, scripts):
-    with contextlib.ExitStack() as repairs:
-        for node in nodes:
-            repairs.enter_context(cluster.damaged(node, *scripts))
-        yield
-
-
-def assert_served(vips, nodes, seconds):
-    """Assert that one of these nodes answers the vendor at all of these VIPs in time."""
-    deadline = time.monotonic() + seconds
-    while True:
-        answers = {vip: ask("vendor", vip) for vip in vips}
-        if any({*answers.values()} == {node} for node in nodes):
-            return
-        assert time.monotonic() < deadline, f"not served by {' or '.join(nodes)} within {seconds} s: {answers}"
-        time.sleep(0.1)
 
 
 def test_a_lost_link_fails_over_to_a_standby_whose_health_service_is_stopped(cluster):

@@ -94,3 +94,31 @@ print(try_all() == try_all())
 
 def test_run_leaks_no_file_descriptors() -> None:
     assert run_alone(OPEN) == "True\n"
+
+
+# libc keeps the number of syslog's socket, as `journal` does here, and writes to it without asking.
+DETACHED = """
+import os, time
+from cloudvip.base import process
+from cloudvip.base.state import State
+
+state = State(sys.argv[1])
+journal = os.open(sys.argv[1] + "/journal", os.O_WRONLY | os.O_CREAT)
+
+def work():
+    with state.lock("main") as lock:
+        os.write(journal, b"a message")
+        state.write("result", {"released": lock.released()})
+    time.sleep(1)
+
+with state.lock("of the parent"):
+    process.detach(work)
+print(state.is_locked("of the parent"))
+while state.read("result") is None:
+    time.sleep(0.01)
+print(state.read("result"))
+"""
+
+
+def test_a_detached_process_keeps_no_lock_and_gives_no_file_the_number_of_an_inherited_one(tmp_path) -> None:
+    assert run_alone(DETACHED, str(tmp_path)) == "False\n{'released': ''}\n"
