@@ -69,6 +69,7 @@ def site(model: Model, node: str) -> dict[str, Any]:
         **({"has_security_rules": True} if ports and cloud_of(model).has_ports else {}),
         **({"local_ports": local} if (local := model.get("routing", {}).get("local_ports")) else {}),
         **({"customers": customers} if (customers := customer_keys(model)) else {}),
+        **({"former_owners": model["former_owners"]} if "former_owners" in model else {}),
         **({"mtus": mtus} if (mtus := vip_mtus(model)) else {}),
     }
 

@@ -188,6 +188,8 @@ class Model(TypedDict, total=False):
     has_routes: bool
     sync_connections: bool
     routing: ModelRouting
+    # While a node is absent: the customers that it may still have, as the fields of an `Owner` of `_run/ranges.py`.
+    former_owners: list[list[str]]
     # The refusals of VIP groups that lose traffic when they are apart: always, or through a stateful firewall.
     split_paths: list[str]
     asymmetric_paths: list[str]

@@ -24,6 +24,7 @@ from .._model import absence
 from .._model.routing import unnamed_forwarding
 from .._model.static_vips import static_vips
 from .omissions import omissions
+from .ranges import former_owners, reassigned_ranges
 
 Result = dict[str, Any]
 
@@ -119,7 +120,11 @@ class ClusterInputs:
         model = reviewed["model"]
         if names := former_names(model, facts):
             return {}, [renamed_cluster(model["cluster"], name) for name in names]
+        # An absent node's facts have the `site` of a node that is up.
+        if remembered and (owners := former_owners(model, next(iter(remembered.values()))["site"])):
+            model["former_owners"] = owners
         omitted = omissions(model, self._vips, settings, partial(self._is_written, settings))
+        omitted += reassigned_ranges(model, list(remembered))
         omitted += [*unnamed_forwarding(model, settings), *model.get("split_paths", ())]
         omitted += cloud_of(model).excess_fencing(settings, self._task.variable)
         return {"model": sealed_model(model), "site_changes": site_changes(model, facts), "omissions": omitted}, []

@@ -75,6 +75,30 @@ def test_a_mapped_and_filtered_customer_costs_the_others_no_packet_and_survives_
 
 
 @on(KEEPALIVED)
+def test_a_customers_open_flow_does_not_reach_the_customer_that_gets_its_mapped_range(cluster):
+    transit, pod1, _pod2 = cluster.vips
+    first = {**CUSTOMER, "inbound": [], "outbound": "all"}
+    second = {**pod1["networks"].pop(), "mapped_to": first["mapped_to"], "inbound": []}
+    transit["routes"].append(route("vendor", first["mapped_to"]))
+    pod1["routes"].append(route("customer4", "172.16.0.0/12"))
+    pod1["networks"].append(first)
+    cluster.run("playbooks/vips.yml")
+    with udp_socket("vendor") as server, udp_socket("customer4") as client, udp_socket("customer2") as stranger:
+        server.bind((ADDRESSES["vendor"], OPEN))
+        client.bind((REAL, CLOSED))
+        stranger.bind((ADDRESSES["customer2"], CLOSED))
+        client.sendto(b".", (ADDRESSES["vendor"], OPEN))
+        with repeating(lambda: server.sendto(b".", (MAPPED, CLOSED))):
+            wait_until("the vendor's answers", lambda: [*waiting(client)])
+
+            pod1["networks"][-1] = second
+            cluster.run("playbooks/vips.yml")
+
+            assert ask("customer2", ADDRESSES["vendor"]) == "vendor"
+        assert len([*waiting(stranger)]) == 0
+
+
+@on(KEEPALIVED)
 def test_two_groups_with_a_transit_vip_each_serve_all_customers_on_different_routers_and_after_their_loss(cluster, lab):
     cluster.settings["cloudvip_sync_connections"] = False
     cluster.vips[2]["group"] = "two"

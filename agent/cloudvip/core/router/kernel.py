@@ -4,6 +4,7 @@
 import contextlib
 import os
 import re
+from ipaddress import IPv4Network
 from typing import Any, Iterable, List, Mapping, Optional, Sequence, Set
 
 from cloudvip.base import nftables, process
@@ -11,12 +12,16 @@ from cloudvip.base.model import Vip
 from cloudvip.base.netdev import Interface, NetdevError, places, swap_dots_and_slashes, sysctl
 from cloudvip.core.mover import Mover
 from cloudvip.core.router import gate, migrations, routes, rules
+from cloudvip.core.router.owners import Owner, lost_ranges, owners_of
+from cloudvip.core.router.purge import purge_ranges
 from cloudvip.core.router.settings import Routing, routing_of
 from cloudvip.core.router.syntax import Chains
 
 # State file of the loaded nftables table: the text given to nft, nft's listing afterwards (None if that failed), the
 # ruleset's generation at that listing, the isolated VIPs, and the rules that the holder and the standbys share.
 _LOADED = "router-table"
+# State file with the customers whose connections the kernel may track.
+_OWNERS = "router-owners"
 # State file that identifies the claim for which the previous holder's connections are all committed to the kernel.
 SETTLED = "router-settled"
 _LOCK = "router."
@@ -100,8 +105,10 @@ def apply(mover: Mover, only_table: bool = False) -> List[str]:
     with mover.state.lock(_LOCK, wait=True):
         config, interfaces = mover.config(), mover.netdev.read()
         routing = routing_of(config)
+        lost = list(lost_ranges(_stored_owners(mover), owners_of(routing)))
         # Load the table first, so that a new customer is isolated before it has a route.
-        done = _put_table(mover, routing, interfaces)
+        done = _put_table(mover, routing, interfaces, lost)
+        done += _end_connections(mover, routing, interfaces, lost)
         if only_table:
             return done
         if config.router:
@@ -113,7 +120,8 @@ def apply(mover: Mover, only_table: bool = False) -> List[str]:
 def remove(mover: Mover) -> List[str]:
     """Remove the router's routes, nftables table and XFRM policies, and return the changes. Raises as apply() does."""
     with mover.state.lock(_LOCK, wait=True):
-        return _put_routes(mover, Routing(), []) + _put_table(mover, Routing(), [])
+        mover.state.remove(_OWNERS)
+        return _put_routes(mover, Routing(), []) + _put_table(mover, Routing(), [], [])
 
 
 def disable_forwarding(mover: Mover) -> List[str]:
@@ -131,10 +139,13 @@ def disable_forwarding(mover: Mover) -> List[str]:
     return _set_sysctls(_forwarding(sorted(names)), "0")
 
 
-def _put_table(mover: Mover, routing: Routing, interfaces: Sequence[Interface]) -> List[str]:
+def _put_table(
+    mover: Mover, routing: Routing, interfaces: Sequence[Interface], lost: Sequence[IPv4Network]
+) -> List[str]:
     """Load the nftables table, set the gate's XFRM policies, and return the changes.
 
     A policy is set only while the table marks the packets that it matches, or if the table cannot be loaded.
+    lost: the ranges that are taken from their customers.
     """
     ip, isolated = mover.netdev, _isolated(mover, routing, interfaces)
     is_waiting = routing.sync is not None and not is_settled(mover, claimed_name(mover, routing.sync.group))
@@ -159,7 +170,7 @@ def _put_table(mover: Mover, routing: Routing, interfaces: Sequence[Interface]) 
         if loaded and table != loaded.get("table"):
             done += gate.put(ip, wanted & gate.read(ip))
         if loaded and common != loaded.get("lasting"):
-            done += _withdraw_routes(mover, routing)
+            done += _withdraw_routes(mover, routing, lost)
         try:
             _change(chains, table, listed if listed == loaded.get("listed") else "")
         except process.ProcessError:
@@ -203,17 +214,31 @@ def _load(script: str) -> None:
         _load(script.replace(rules.IPSEC_EXEMPTION, ""))
 
 
-def _withdraw_routes(mover: Mover, routing: Routing) -> List[str]:
-    """Delete the routes to removed networks, which would be open once their filter has gone, and return the changes."""
-    known = {network.known_as for network in routing.networks}
+def _stored_owners(mover: Mover) -> List[Owner]:
+    return [Owner(*fields) for fields in (mover.state.read(_OWNERS) or {}).get("owners", ())]
+
+
+def _withdraw_routes(mover: Mover, routing: Routing, lost: Sequence[IPv4Network]) -> List[str]:
+    """Delete the routes to former customers, which would be open once their filter has gone, and return the changes."""
+    kept = {each.known_as for each in routing.networks if not any(map(IPv4Network(each.known_as).overlaps, lost))}
     # A failure must not keep the table from being loaded. _put_routes() tries again, and reports it.
     with contextlib.suppress(NetdevError):
-        stale = {route for route in routes.read(mover.netdev) if route.destination not in known}
+        stale = {route for route in routes.read(mover.netdev) if route.destination not in kept}
         if stale:
             lines = (routes.commands("delete", stale, kind) for kind in (routes.ANNOUNCED, routes.FORWARDING))
             mover.netdev.batch([line for each in lines for line in each])
             return [f"ip route delete {route}" for route in sorted(stale)]
     return []
+
+
+def _end_connections(
+    mover: Mover, routing: Routing, interfaces: Sequence[Interface], lost: Sequence[IPv4Network]
+) -> List[str]:
+    """Delete the connections of the lost ranges before these get a route again, and return the changes."""
+    count = purge_ranges(routing.local_networks(interfaces), lost) if lost else 0
+    owners = [list(owner) for owner in owners_of(routing)]
+    mover.state.update(_OWNERS, {"owners": owners} if owners else {})
+    return [f"deleted {count} connections of former customers"] if count else []
 
 
 def _put_routes(mover: Mover, routing: Routing, interfaces: Sequence[Interface]) -> List[str]:

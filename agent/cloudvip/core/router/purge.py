@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Delete conntrack entries: connections that this node routed as a former holder, and connections without SNAT.
+"""Delete conntrack entries: those of a former holder, those without SNAT, and those of a former customer.
 
 conntrackd's own purge would also delete the connections of containers and VPNs. The constants are from the kernel's
 nfnetlink_conntrack.h.
@@ -45,6 +45,19 @@ def purge_untranslated(kept: Sequence[IPv4Network], translated: Collection[str],
     ]
     interfaces = outgoing_interfaces({str(_sender(entry, _REPLY)) for entry in entries})
     return _delete(entry for entry in entries if interfaces.get((str(_sender(entry, _REPLY)), "")) in translated)
+
+
+def purge_ranges(kept: Sequence[IPv4Network], ranges: Collection[IPv4Network]) -> int:
+    """Delete the connections with an end in `ranges` and none in `kept`, and return their number. Raises OSError."""
+    # There may be thousands of ranges, but they have few sizes.
+    masks = {int(each.netmask) for each in ranges}
+    wanted = {(int(each.network_address), int(each.netmask)) for each in ranges}
+
+    def has_end_in_range(entry: Dict[int, bytes]) -> bool:
+        ends = int(_sender(entry, _ORIGINAL)), int(_sender(entry, _REPLY))
+        return any((end & mask, mask) in wanted for end in ends for mask in masks)
+
+    return _delete(filter(has_end_in_range, _routed(kept)))
 
 
 def _routed(kept: Sequence[IPv4Network]) -> Iterator[Dict[int, bytes]]:

@@ -285,6 +285,57 @@ def test_a_removed_customer_loses_its_route_before_its_filter_and_leaves_nothing
     assert sorted(traffic.site.sh("router", "nft list ruleset").splitlines()) == before
 
 
+def successor(**keys):
+    return customer(1, inbound=[]) | {"name": "successor"} | keys
+
+
+@pytest.mark.parametrize(
+    "steps",
+    [
+        [{2: [successor()]}],
+        [{1: [successor(destination="172.16.2.0/24")]}],
+        [{2: [successor(destination="172.16.2.0/23", mapped_to="100.64.0.0/23")]}],
+        [{1: []}, {1: [successor()]}],
+    ],
+    ids=["behind another POD", "with other addresses", "as a part of its range", "after a removal"],
+)
+def test_a_customers_connections_do_not_reach_the_next_owner_of_its_range(traffic, steps):
+    first = customer(1, inbound=[])
+    traffic.configure({1: [first]})
+    near, far = traffic.open("udp", host(1, first, 10), vendor(), 53)
+    port = near.getsockname()[1]
+    near.close()
+
+    for networks in steps:
+        traffic.configure(networks)
+
+    ((side, _networks),) = steps[-1].items()
+    assert not traffic.carries(far, traffic.socket(f"hosts{side}", "udp", port=port), False)
+
+
+@pytest.mark.parametrize(
+    "keys",
+    [{"name": "renamed"}, {"destination": "172.16.0.0/23", "mapped_to": "100.64.0.0/23"}],
+    ids=["a new name", "a wider range"],
+)
+def test_a_customer_that_keeps_its_addresses_keeps_its_connections(traffic, keys):
+    first = customer(1, inbound=[])
+    traffic.configure({1: [first], 2: [customer(2)]})
+    near, far = traffic.open("udp", host(1, first, 10), vendor(), 53)
+
+    traffic.configure({1: [first | keys]})
+
+    assert traffic.carries(far, near)
+
+
+def test_a_range_has_no_route_while_it_changes_hands(traffic):
+    traffic.configure({1: [customer(1)]})
+
+    changes = traffic.configure({2: [successor()]}).splitlines()
+
+    assert changes[:2] == ["ip route delete 100.64.1.0/24 via 10.0.1.1 dev side1", "nft replace table inet cloudvip"]
+
+
 def test_adding_and_removing_customers_costs_another_no_packet_and_keeps_its_port_closed(traffic):
     network = customer(1, inbound=[permit("udp", "53")])
     traffic.configure({1: [network]}, snat=True, isolated=True)

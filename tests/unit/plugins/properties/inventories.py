@@ -10,7 +10,7 @@ from ansible_collections.cloudvip.ha.plugins.module_utils._host import read_conf
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.config import agent_config
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.generation import known_generations
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.settings import TABLE
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._model import complete
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._model import absence, complete
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._run import cluster
 
 NODES = ["n1", "n2"]
@@ -77,15 +77,16 @@ class Nodes:
     directory: Path
     facts: dict = field(default_factory=lambda: {node: bare_fact(number) for number, node in enumerate(NODES, 1)})
 
-    def plan(self, text):
+    def plan(self, text, absent=()):
         """Return the model that a run would apply. Raises RefusalError."""
         task = Task(text, self.facts)
+        task.variables["compared"] = {"remembered": absence.stored_facts(NODES, absent, task.hostvars, (), "")[0]}
         cluster.ClusterInputs(task, "web", NODES).check()
         return cluster.predict_model(task, cluster="web", nodes=NODES, compared="compared")["model"]
 
-    def apply(self, text, nodes=NODES):
+    def apply(self, text, nodes=NODES, absent=()):
         """Write the nodes' config.json as a run does, read their facts again, and return the model."""
-        model = self.plan(text)
+        model = self.plan(text, absent)
         addresses = [vip["address"] for group in model["groups"] for vip in group["vips"]]
         completed = complete(model, {address: {"id": address, **CLOUD_OBJECT} for address in addresses})
         known = known_generations(self.facts.values())
