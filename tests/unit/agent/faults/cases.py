@@ -7,7 +7,11 @@ from typing import NamedTuple
 MISSING, NO_CARRIER, NO_ADDRESS = "lacks the interface", "has no carrier on", "cannot add"
 REFUSED, API_DOWN, API_HANGS, API_LOSES = "is refused", "gets 503", "gets no answer", "loses the answers of its moves"
 CHECK, DEAD, SPLIT = "fails its check", "is off", "is cut off from its peers"
-API_SLOW, DELETED = "waits 10 s for each answer", "has lost the cloud's object of"
+API_SLOW, DELETED = "gets each answer late", "has lost the cloud's object of"
+# The subject of these is a VIP's address.
+CLOSED_PORT, NO_FORWARDING, UNASSIGNED = "closes the port of", "forwards nothing for", "has lost the assignment of"
+# The change has added the VIP that is the subject. Without a subject, it has changed the customers.
+MISSED, BROKEN_SERVICE = "has missed a change", "cannot run its services"
 LINKS, OF_API = (MISSING, NO_CARRIER), (API_DOWN, API_HANGS, API_LOSES, API_SLOW)
 # Defects, which by themselves cost no client anything.
 NO_HEALTH, FROZEN_HEALTH, SLOW_HEALTH = (f"has a {each} health service" for each in ("stopped", "frozen", "slow"))
@@ -22,6 +26,8 @@ _SUBJECTS = {
     FLAW: ("stale", "behind", "unsynced", "failed", "suspect", "flapping", "unproven"),
 }
 _DEFECTS = (*SILENT, NO_HEALTH, FULL, FULL, READ_ONLY, KEEPS_RUN, CLOCK, CLOCK, OLD_FAILURE, *_SUBJECTS, *_SUBJECTS)
+# The clients of each VIP: of one port that a firewall may close, of the other ports, and of the networks behind it.
+OF_PORT, OF_OTHER_PORTS, ROUTED = CLIENTS = "the clients of the port", "the other clients", "the customers"
 # The interface that carries the heartbeat and the calls of the API.
 FIRST = "eth0"
 # When defects and the first fault begin, and the length of a phase in which the cluster has to come to rest.
@@ -37,7 +43,8 @@ class Vip(NamedTuple):
 class Fault(NamedTuple):
     """subject: an interface or a VIP's address.
 
-    status: the cloud's answer (with 404, it refuses reads too), a clock's error in seconds, or 1 if a command hangs.
+    status: the cloud's answer (with 404, it refuses reads too), a clock's error or the API's delay in seconds, or 1 if
+    a command hangs.
     """
 
     kind: str
@@ -53,7 +60,7 @@ class Fault(NamedTuple):
 
 
 class Case(NamedTuple):
-    """served: the groups that have a service. cloud: `oci`, or `none` for a plain network."""
+    """served: the groups that have a service, which starts in `start_seconds`. cloud: `none` is a plain network."""
 
     nodes: tuple
     vips: tuple
@@ -61,6 +68,7 @@ class Case(NamedTuple):
     served: tuple = ()
     cloud: str = "oci"
     defects: tuple = ()
+    start_seconds: float = 1
 
     @property
     def groups(self):
@@ -74,7 +82,7 @@ class Case(NamedTuple):
 
     def __str__(self):
         groups = (
-            f"{name}{' with a service' * (name in self.served)}: {', '.join(vip.address for vip in vips)}"
+            f"{name}{f' with a service of {self.start_seconds} s' * (name in self.served)}: {', '.join(vip.address for vip in vips)}"
             for name, vips in self.groups.items()
         )
         return "\n".join([f"{len(self.nodes)} nodes in {self.cloud}", *groups, *map(str, self.faults + self.defects)])

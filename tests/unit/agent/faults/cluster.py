@@ -14,7 +14,7 @@ from cloudvip.engines.registry import ENGINES
 from cloudvip.policy import examiner, health
 from cloudvip.report import doctor
 
-from tests.unit.agent.faults.cases import CHECK, DEAD, SPLIT
+from tests.unit.agent.faults.cases import CHECK, CLIENTS, DEAD, MISSED, OF_OTHER_PORTS, ROUTED, SPLIT, UNASSIGNED
 from tests.unit.agent.faults.disk import os_module
 from tests.unit.agent.faults.machinery import HEALTH, Machinery
 from tests.unit.agent.faults.network import Cloud, PlainNetwork
@@ -28,13 +28,15 @@ _BOOT_SECONDS = 5
 class Cluster:
     """The nodes of a case. faults: the faults and defects that last now.
 
-    answers: for each VIP, (time, whether its clients are served) for each change of that.
+    clients: for each VIP and each of its CLIENTS, (time, whether they are served) for each change of that.
+    answers: the same for each VIP, of those of its clients that no firewall or route concerns.
     turns: for each group, (time, node) whenever another node than the last one has begun a claim.
     """
 
     def __init__(self, case, engine, monkeypatch, directory):
         self.case, self.simulation, self._monkeypatch, self.faults = case, Simulation(), monkeypatch, []
-        self.answers = {vip: [(0, False)] for vip in case.vips}
+        self.clients = {(vip, kind): [(0, False)] for vip in case.vips for kind in CLIENTS}
+        self.answers = {vip: self.clients[vip, OF_OTHER_PORTS] for vip in case.vips}
         self.turns, self._claimed = {group: [] for group in case.groups}, set()
         self.problems = []
         self.nodes = [Node(self, name, directory) for name in case.nodes]
@@ -66,7 +68,7 @@ class Cluster:
 
     def _replace_system(self):
         simulation, current = self.simulation, self.current
-        configs = {node: parse(node.config(), "config.json") for node in self.nodes}
+        self._configs = configs = {node: parse(node.config(), "config.json") for node in self.nodes}
         threading, jitter = SimpleNamespace(Condition=lambda: Condition(simulation)), random.Random(0)
         serving = doctor.links.examine, self.machinery.examine
         steps = *serving, vars(doctor)["_checks"], doctor.cloud.examine, doctor.claims.examine
@@ -109,6 +111,8 @@ class Cluster:
             "core.record.RecordFile.read": read_once,
             "engines.keepalived.exchange.decode": decode_once,
             "engines.pacemaker.exchange.decode": decode_once,
+            "policy.health._configure_interfaces": lambda _: None,
+            "policy.health.os": SimpleNamespace(stat=lambda _: SimpleNamespace(st_mtime_ns=configs[current()])),
             "policy.health.Upkeep": lambda *_: SimpleNamespace(step=lambda *_: None),
             "policy.fitness.SERVING": serving,
             "policy.health.active_engine": lambda _: ENGINES[self.engine.name],
@@ -164,12 +168,22 @@ class Cluster:
         for node in (self._by_name[name] for name in fault.nodes):
             node.fault_changed(fault)
             self.machinery.changed(node, fault)
+            if fault.kind == MISSED:
+                self._configure(node)
+            if fault.kind == UNASSIGNED and fault in self.faults:
+                self.network.unassign(fault.subject)
             if node.has(DEAD):
                 node.power_off()
             elif fault.kind == DEAD:
                 self.simulation.after(_BOOT_SECONDS, lambda node=node: self._power_on(node))
         self.engine.faults_changed()
         self.observe()
+
+    def _configure(self, node):
+        """Give a node its present configuration, and have a holder apply it, as a run does."""
+        self._configs[node] = parse(node.config(), "config.json")
+        for group in (group for group in self.case.groups if node in self.holders(group)):
+            node.spawn(lambda group=group: self.mover().apply(group, 60))
 
     def _power_on(self, node):
         if not (node.is_on or node.has(DEAD)):
@@ -200,12 +214,24 @@ class Cluster:
         node = self.answerer(vip)
         return node if node and (vip.group not in self.case.served or node.systemd.services[vip.group].serves) else None
 
+    def _is_apart(self, vip):
+        """Return whether a VIP lingers on one node while another has the rest. A customer needs two on one router."""
+        node, others = self.answerer(vip), self.case.groups[vip.group]
+        return not node.state.has_claim(vip.group) and any(self.answerer(each) not in (None, node) for each in others)
+
     def observe(self):
         now = self.simulation.now
-        for vip, changes in self.answers.items():
-            if bool(self.server(vip)) != changes[-1][1]:
-                changes.append((now, not changes[-1][1]))
-                self.simulation.log("", f"{vip.address} is {'up' if changes[-1][1] else 'down'}")
+        for vip in self.case.vips:
+            server, changed = self.server(vip), []
+            for kind in CLIENTS:
+                changes = self.clients[vip, kind]
+                is_served = bool(server) and server.admits(vip, kind) and not (kind == ROUTED and self._is_apart(vip))
+                if is_served != changes[-1][1]:
+                    changes.append((now, is_served))
+                    changed.append(f"{'up' if is_served else 'down'} for {kind}")
+            if changed:
+                text = changed[0].split()[0] if len(changed) == len(CLIENTS) else ", ".join(changed)
+                self.simulation.log("", f"{vip.address} is {text}")
         claimed = {(group, node.name) for group in self.turns for node in self.holders(group)}
         for group, name in claimed - self._claimed:
             if name not in (last for _at, last in self.turns[group][-1:]):

@@ -8,7 +8,7 @@ from cloudvip.base.netdev import NetdevError
 from cloudvip.base.process import ProcessError, TimedOutError
 from cloudvip.core.evidence import OF_SERVICE, record_evidence
 from cloudvip.policy import health
-from cloudvip.report.verdict import UNKNOWN
+from cloudvip.report.verdict import UNKNOWN, UNSERVED
 
 from tests.unit.agent.faults import cases
 
@@ -88,7 +88,7 @@ class Machinery:
         return self._cluster.commands[argv[0]](list(argv), data)
 
     def examine(self, examined):
-        """A step of doctor, whose findings cost no client anything."""
+        """A step of doctor, which finds the node's defects."""
         node = self._cluster.current()
         if node.has(cases.FINDING, subject="failure"):
             yield failure("something", "is not as it should be", "repair it")
@@ -99,6 +99,14 @@ class Machinery:
         if node.has(cases.FINDING, subject="port"):
             examined.closed_ports.update({name: {"tcp/9100"} for name in examined.config.groups})
             yield examined.cannot_serve((), failure("firewall", "closes tcp/9100", "open it"))
+        for name, group in examined.config.groups.items():
+            for vip in group.vips:
+                if node.has(cases.CLOSED_PORT, subject=vip.address):
+                    examined.closed_ports.setdefault(name, set()).add(f"443 of {vip.address}")
+                    closed = failure("firewall", f"closes port 443 of {vip.address}", "open it")
+                    yield closed._replace(kind=UNSERVED, groups=(name,))
+                if node.has(cases.NO_FORWARDING, subject=vip.address):
+                    yield examined.cannot_serve([vip], failure("routing", "lacks a route", "add it"))
         if node.has(cases.FINDING, subject="routing"):
             yield examined.cannot_serve(examined.vips, failure("routing", "lacks a route", "add it"))
 

@@ -9,7 +9,7 @@ from cloudvip.clouds.l2.neighbours import ProbeReplies
 
 from tests.unit.agent.faults.cases import API_DOWN, API_HANGS, API_LOSES, API_SLOW, DELETED, FIRST, REFUSED
 
-# Seconds that a move, a read and any call of a slow API take.
+# Seconds that a move, a read and by default any call of a slow API take.
 _MOVE, _READ, _SLOW = 0.7, 0.1, 10
 
 
@@ -32,6 +32,9 @@ class Cloud:
         """Return whether the node's reads of a VIP fail."""
         refusal = node.has(REFUSED, subject=vip.address)
         return node.has(API_DOWN, API_HANGS, API_SLOW) or (refusal and refusal.status == 404)
+
+    def unassign(self, address):
+        self.owners.pop(address, None)
 
     def is_deleted(self, vip):
         return self.cluster.nodes[0].has(DELETED, subject=vip.address)
@@ -71,8 +74,9 @@ class _Driver(Driver):
 
     def _call(self, seconds, deadline):
         """Let a call's time pass, and return the error of an outage, or None."""
-        limit, seconds = min(self.call_seconds, deadline.remaining()), _SLOW if self._node.has(API_SLOW) else seconds
-        if self._node.has(API_HANGS) or not self._node.has_link(FIRST) or (seconds == _SLOW and limit < _SLOW):
+        limit, slow = min(self.call_seconds, deadline.remaining()), self._node.has(API_SLOW)
+        seconds = (slow.status or _SLOW) if slow else seconds
+        if self._node.has(API_HANGS) or not self._node.has_link(FIRST) or (slow and limit < seconds):
             self._clock.sleep(limit)
             return CloudError(ErrorKind.RETRYABLE, "no answer")
         self._clock.sleep(seconds)

@@ -9,9 +9,11 @@ from cloudvip.base.log import Log
 from cloudvip.base.process import ProcessError
 from cloudvip.core.evidence import persist_evidence
 
+from tests.unit.agent.faults import cases
 from tests.unit.agent.faults.cases import FIRST, KEEPS_RUN, LINKS, MISSING, NO_ADDRESS, NO_CARRIER
 from tests.unit.agent.faults.disk import SimulatedState
-from tests.unit.agent.supervision.cases import Unit
+from tests.unit.agent.supervision.cases import DIES, Unit
+from tests.unit.agent.supervision.cases import Fault as ServiceFault
 from tests.unit.agent.supervision.systemd import Systemd
 
 LINK_EVENT, ADDRESS_EVENT = 0x1, 0x10
@@ -69,9 +71,15 @@ class Node(Log):
         self._expiries = {}
         # A soft reboot keeps /run, except for the claims, which end with the engine.
         self.state.wipe("claimed-" if self.has(KEEPS_RUN) else "")
-        units = [Unit(name, ready_after=1) for name in self.cluster.case.served]
+        units = [Unit(name, ready_after=self.cluster.case.start_seconds) for name in self.cluster.case.served]
         self.systemd = Systemd(self._simulation, self.name, units, None)
         self.systemd.on_change = self.cluster.observe
+        self._break_services()
+
+    def _break_services(self):
+        """Let the services die before they serve, from their next start on, while the node has that defect."""
+        for name, service in self.systemd.services.items():
+            service.fault = ServiceFault(name, DIES, 0.5) if self.has(cases.BROKEN_SERVICE) else None
 
     def spawn(self, function, is_thread=False):
         is_own = self._simulation.node == self.name
@@ -118,6 +126,17 @@ class Node(Log):
             self.addresses[fault.subject].clear()
         if fault.kind in LINKS:
             self._notify(LINK_EVENT)
+        if fault.kind == cases.BROKEN_SERVICE:
+            self._break_services()
+
+    def missed_changes(self):
+        return [each for each in self.cluster.faults if each.kind == cases.MISSED and self.name in each.nodes]
+
+    def admits(self, vip, clients):
+        """Return whether the node's firewall, forwarding and customers' rules let these clients of a VIP pass."""
+        if clients == cases.ROUTED:
+            return not (self.has(cases.NO_FORWARDING, subject=vip.address) or self.has(cases.MISSED))
+        return clients != cases.OF_PORT or not self.has(cases.CLOSED_PORT, subject=vip.address)
 
     def receive(self, is_for, packet):
         for socket in filter(is_for, self.sockets):
@@ -182,13 +201,17 @@ class Node(Log):
     def config(self):
         """Return the node's config.json."""
         case, nodes = self.cluster.case, self.cluster.nodes
-        vips = {name: [self._vip(vip) for vip in vips] for name, vips in case.groups.items()}
+        unknown = {each.subject for each in self.missed_changes()}
+        vips = {name: [self._vip(v) for v in each if v.address not in unknown] for name, each in case.groups.items()}
+        generation = {"number": 1, "digest": "old"} if unknown else {"number": 2, "digest": "new"}
+        has_generations = any(each.kind == cases.MISSED for each in case.defects)
         return {
             "version": 1,
             "cloud": case.cloud,
             "node": self.name,
             "router": False,
-            "groups": {name: {"revision": "r1", "vips": each} for name, each in vips.items()},
+            **({"generation": generation} if has_generations else {}),
+            "groups": {name: {"revision": f"r{len(each)}", "vips": each} for name, each in vips.items()},
             "nodes": {node.mac(interface): node.name for node in nodes for interface in node.interfaces},
             "vrrp": {name: number for number, name in enumerate(vips, 1)},
             "services": {name: [{"unit": name}] for name in case.served},

@@ -10,14 +10,17 @@ from dataclasses import dataclass, field
 
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker import resources
 from cloudvip.base.process import ProcessError
+from cloudvip.core.evidence import OF_SERVICE, record_evidence
 from cloudvip.engines.pacemaker import ocf
 
-from tests.unit.agent.faults.cases import COMMAND
+from tests.unit.agent.faults.cases import BROKEN_SERVICE, COMMAND
 
 # Seconds until corosync has a new membership, until a booted node joins it, and until an agent's process has started.
 _TOKEN, _JOIN, _AGENT_START = 2, 5, 0.15
 # A failure expires at the scheduler's next run after its failure-timeout.
 _BAN = int(resources.FAILURE_TIMEOUT.removesuffix("s")) + 1
+# Seconds until the failed start of a service is noticed, and for which it bans the node.
+_SERVICE_FAILURE, _SERVICE_BAN = 2, 40
 
 
 @dataclass(eq=False)
@@ -76,7 +79,7 @@ class Pacemaker:
         self._reschedule()
 
     def has_quorum(self, members):
-        return len(self._cluster.nodes) == 2 or len(members) > 1
+        return len(self._cluster.nodes) == 2 or 2 * len(members) > len(self._cluster.nodes)
 
     def _reschedule(self, seconds=0.05):
         self._simulation.after(seconds, self._schedule)
@@ -113,10 +116,22 @@ class Pacemaker:
         has_started = self._execute(resource, self._operations[0])
         if has_started and resource.group in self._cluster.case.served:
             self._cluster.commands["systemctl"](["systemctl", "start", resource.group], b"")
+            has_started = self._prove_service(resource)
         resource.role, resource.run = "Started", object()
         for operation in (each for each in self._operations if each["name"] == "monitor" and has_started):
             resource.node.spawn(lambda operation=operation, run=resource.run: self._monitor(resource, operation, run))
         self._reschedule()
+
+    def _prove_service(self, resource):
+        """Return whether the group's service runs. Otherwise do what its resource agent and the scheduler would."""
+        if not resource.node.has(BROKEN_SERVICE):
+            return True
+        self._simulation.sleep(_SERVICE_FAILURE)
+        mover = self._cluster.mover()
+        record_evidence(mover.state, mover.clock, OF_SERVICE + resource.group, "it has failed to start")
+        resource.has_failed, resource.banned_until = True, self._simulation.now + _SERVICE_BAN
+        self._reschedule(_SERVICE_BAN + 0.01)
+        return False
 
     def _stop(self, resource):
         if resource.group in self._cluster.case.served:

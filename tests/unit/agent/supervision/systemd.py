@@ -16,11 +16,12 @@ class Service:
     """A unit on one node.
 
     serves: clients get answers. answers: its check passes. starts: the times at which it was asked to start.
+    fault: how its next runs fail, or None.
     """
 
     def __init__(self, systemd, unit, previous):
         self._systemd, self._simulation, self.unit, self.previous = systemd, systemd.simulation, unit, previous
-        self._fault = systemd.fault if systemd.fault and systemd.fault.unit == unit.name else None
+        self.fault = systemd.fault if systemd.fault and systemd.fault.unit == unit.name else None
         self.sub_state, self.has_job, self.restarts, self.starts = "dead", False, 0, []
         self.serves = self.answers = self.hangs = False
         self.active_since = self.changed_at = 0.0
@@ -56,11 +57,11 @@ class Service:
     def _queue(self):
         self.has_job, self._waiters = True, []
         self.starts.append(self._simulation.now)
-        is_blocked = self._fault and self._fault.kind == BLOCKS
+        is_blocked = self.fault and self.fault.kind == BLOCKS
         self._after(math.inf if is_blocked else self.unit.dependency, self._run)
 
     def _run(self):
-        now, unit, fault = self._simulation.now, self.unit, self._fault
+        now, unit, fault = self._simulation.now, self.unit, self.fault
         self._recent_runs = self._recent_runs if self._recent_runs and now <= self._recent_runs[0] + _INTERVAL else []
         self._recent_runs.append(now)
         if len(self._recent_runs) > _BURST:
@@ -93,12 +94,12 @@ class Service:
         self._activate()
 
     def _fail(self):
-        if self._fault.kind == HANGS:
+        if self.fault.kind == HANGS:
             self._log(HANGS)
             self.hangs, self.answers = True, False
             self._set_serving(False)
         else:
-            self._exit(int(self._fault.kind != EXITS), self._fault.kind)
+            self._exit(int(self.fault.kind != EXITS), self.fault.kind)
 
     def _exit(self, status, text):
         self._log(text)
