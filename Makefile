@@ -9,7 +9,7 @@ SHELL := /bin/sh
 
 .DEFAULT_GOAL := help
 .PHONY: help setup demo down test test-more test-all soak ruff lint unit test-tools lab-test molecule bench campaign
-.PHONY: reference format ee matrix sanity quick-tests first-run oracle-linux previous-release integration-tests integration-tests-as-root
+.PHONY: outcomes reference format ee matrix sanity quick-tests first-run oracle-linux previous-release integration-tests integration-tests-as-root
 
 # Two run at a time, in this order. `services` builds on the clusters of `pair`, and `manual` on one of `lan`.
 STORIES = pair lan routers oci lifecycle upgrades services clouds existing manual emulation
@@ -47,6 +47,7 @@ help:
 	@echo 'make molecule    the scenarios of the roles; SCENARIOS=node@trixie chooses others'
 	@echo 'make bench       against the OCI CLI, ocivip and a tutorial, in the lab; BENCH=--help for options'
 	@echo 'make campaign    endurance tests, long outages, many flaps and freezes, then random faults (hours; COUNT=50: this many, SEED=7: the same again)'
+	@echo 'make outcomes    renew the table of what clients lose in each simulated failover'
 	@echo 'make setup       only install the tools'
 	@echo 'make down        remove the labs, except those of running tests'
 	@echo 'also: lint unit lab-test sanity matrix ee reference format'
@@ -214,6 +215,10 @@ ee:
 
 reference:
 	tools/reference.py
+
+outcomes:
+	@tools/bootstrap test
+	PYTHONPATH=agent:collections python -m tests.unit.agent.faults.outcomes
 
 format:
 	ruff check --fix .

@@ -81,8 +81,9 @@ class Case(NamedTuple):
         return sorted(at for at in times if self.faults[0].since <= at < math.inf)
 
     def __str__(self):
+        service = f" with a service of {self.start_seconds} s"
         groups = (
-            f"{name}{f' with a service of {self.start_seconds} s' * (name in self.served)}: {', '.join(vip.address for vip in vips)}"
+            f"{name}{service * (name in self.served)}: {', '.join(vip.address for vip in vips)}"
             for name, vips in self.groups.items()
         )
         return "\n".join([f"{len(self.nodes)} nodes in {self.cloud}", *groups, *map(str, self.faults + self.defects)])

@@ -269,6 +269,12 @@ def _first_fault(cluster):
             yield f"Calm: {vip.address} has lost packets"
 
 
+def seconds_lost(changes, since, until):
+    """Return for how long clients were not served between two times. changes: see Cluster.clients."""
+    spans = itertools.pairwise([*changes, (until, False)])
+    return sum(max(0, min(end, until) - max(begin, since)) for (begin, is_up), (end, _) in spans if not is_up)
+
+
 def _whole_again(cluster):
     for vip in cluster.case.vips:
         if (_up_since(cluster, vip) or cluster.simulation.now) > cluster.case.changes[-1] + WHOLE_WITHIN:

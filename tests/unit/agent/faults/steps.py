@@ -59,7 +59,7 @@ class Controls:
         config |= self._settings | {"site": config["site"] | self._settings.get("site", {})}
         if added:
             vips = config["groups"]["main"]["vips"]
-            config["groups"]["main"] = {"revision": "r2", "vips": [*vips, vips[0] | {"address": added, "id": added}]}
+            config["groups"]["main"] = {"revision": added, "vips": [*vips, vips[0] | {"address": added, "id": added}]}
         self.config, self.version = parse(config, "config.json"), self.version + 1
 
     @contextlib.contextmanager

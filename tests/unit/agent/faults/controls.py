@@ -1,0 +1,39 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Two rules that look at no peer, in place of ours. All else is the agent's real code, in the same world."""
+
+from cloudvip.base.move_kinds import RECOVERY
+from cloudvip.base.netdev import link_faults
+from cloudvip.policy.decision import MoveDecision
+
+
+def always_stay(cluster):
+    """A holder never gives a group up. The engine still replaces one that is dead, or whose check or service fails."""
+    _replace(cluster, lambda *_, **__: "", lambda _: MoveDecision())
+
+
+def always_leave(cluster):
+    """A holder gives the group up once for each VIP that fails there, and once for a closed port or a lost route."""
+    has_left_for = set()
+
+    def why_to_give_up(node, claim, interfaces, *_, **__):
+        failed = {*claim.failed(), *link_faults(interfaces, claim.vips)}
+        new = {(cluster.current().name, address) for address in failed} - has_left_for
+        has_left_for.update(new)
+        if new:
+            node.record(claim.group).change(trouble="a VIP has failed", lingers=True)
+        return "a VIP has failed" if new else ""
+
+    def decide(situation):
+        node = cluster.current()
+        has_defect = set(situation.own.defects()) - set(situation.own.failed)
+        has_left = any(event.get("event") == "released" for event in node.state.events)
+        is_due = has_defect and not has_left and situation.steady[node.name] >= situation.grace
+        return MoveDecision(RECOVERY, "a defect", list(situation.peers)) if is_due else MoveDecision()
+
+    _replace(cluster, why_to_give_up, decide)
+
+
+def _replace(cluster, why_to_give_up, decide):
+    cluster.patch("core.claim.why_to_give_up", why_to_give_up)
+    cluster.patch("core.monitor.why_to_give_up", why_to_give_up)
+    cluster.patch("policy.placement.decide", decide)
