@@ -75,7 +75,8 @@ def find_obstacles(status: ElementTree.Element, me: str, vital: Optional[Dict[st
         yield Obstacle("this node is not a member of the cluster", remedy, NO_MEMBER)
         return
     if _attributes(status, "summary/current_dc").get("with_quorum") == "false":
-        remedy = f"bring the other nodes back (see corosync-quorumtool); or if they are off: {LEAVE_COMMAND} --force"
+        lost = ", ".join(each.get("name", "") for each in status.findall("nodes/node[@online='false']"))
+        remedy = f"bring {lost or 'the other nodes'} back; or if they are off: {LEAVE_COMMAND} --force"
         yield Obstacle("the cluster has no quorum", remedy, NO_QUORUM)
     if is_in_maintenance(status, me):
         yield Obstacle("this node is marked for maintenance", f"on {me}: {LEAVE_COMMAND}", MAINTENANCE)

@@ -3,6 +3,7 @@
 
 import contextlib
 import re
+from typing import Iterable
 
 from cloudvip.base.config import Config
 from cloudvip.base.process import ProcessError, run, run_unchecked
@@ -25,7 +26,7 @@ def quorum(config: Config) -> QuorumStatus:
         shown = run(["corosync-quorumtool", "-s"], timeout=_SECONDS).decode("utf-8", "replace")
     except ProcessError:
         return QuorumStatus()
-    return read(shown, config.site.get("quorum_device") or "")
+    return read(shown, config.site.get("quorum_device") or "", config.site.get("addresses") or ())
 
 
 def force_quorum(config: Config, state: State) -> None:
@@ -63,8 +64,11 @@ def _count(label: str) -> int:
     return int(found.group(1))
 
 
-def read(shown: str, device: str) -> QuorumStatus:
-    """Parse the output of `corosync-quorumtool -s`. device: the name of the quorum device, which may be empty."""
+def read(shown: str, device: str, nodes: Iterable[str] = ()) -> QuorumStatus:
+    """Parse the output of `corosync-quorumtool -s`. device: the name of the quorum device, which may be empty.
+
+    nodes: the names of all nodes of the cluster.
+    """
     votes = re.search(r"^Total votes:\s+(\d+)$.*^Quorum:\s+(\d+)", shown, re.MULTILINE | re.DOTALL)
     if not votes:
         return QuorumStatus()
@@ -78,4 +82,9 @@ def read(shown: str, device: str) -> QuorumStatus:
     if answers is False:
         remedy = f"systemctl status corosync-qdevice; on {device}: systemctl status corosync-qnetd; is TCP 5403 open?"
         return QuorumStatus(f"the quorum device {device} does not answer this node; {text}", remedy, answers)
-    return QuorumStatus(text, "" if spare else "bring the lost nodes back", answers)
+    if spare:
+        return QuorumStatus(text, "", answers)
+    # Each member has a line that ends with its name.
+    members = re.findall(r"^ +\d+ +\d+ .*?(\S+)(?: \(local\))? *$", shown, re.MULTILINE)
+    lost = ", ".join(sorted(set(nodes).difference(members)))
+    return QuorumStatus(text, f"bring {lost or 'the lost nodes'} back", answers)

@@ -45,6 +45,7 @@ class PacemakerCluster:
         self._out_of_service = out_of_service.out_of_service(members)
         self._stopped = [node for node in self._out_of_service if not out_of_service.runs(states[node])]
         self._is_forced = any(map(votes.is_forced, members.values()))
+        self._lacks_quorum = all(map(votes.lacks_quorum, states.values()))
         self._needs_device = any(map(votes.depends_on_device, members.values()))
         has_absent = not set(model.get("nodes", ())) <= set(states)
         reload_costs_quorum = self._is_forced or self._needs_device
@@ -53,6 +54,23 @@ class PacemakerCluster:
             self.problems += new_key.problems(members, not (has_absent or leaving or reload_costs_quorum))
             self.problems += out_of_service.problems(members, self._stopped, model)
             self.problems += self._quorum_problems(device)
+            self.problems += [] if leaving else self._lost_quorum_problems(device)
+
+    def _lost_quorum_problems(self, device: str) -> list[str]:
+        """Refuse a run that cannot bring the quorum back: only absent nodes are missing, and the members stay."""
+        absent = [node for node in self._model.get("nodes", ()) if node not in self._states]
+        states = self._states.values()
+        are_together = all(votes.members_seen(state) == len(states) for state in states)
+        if not (absent and self._lacks_quorum and are_together):
+            return []
+        wanted = set(filter(None, [device, *self._model["addresses"].values()]))
+        if any(set(_PEERS.findall(state["running"])) != wanted for state in states):
+            return []
+        return [
+            f"The cluster has no quorum, so Pacemaker would apply no change. Bring {', '.join(absent)} back; or, if "
+            f"they are off, first run this on {next(iter(self._states))}: cloudvip maintenance off --force\n"
+            "Nothing was touched."
+        ]
 
     def _quorum_problems(self, device: str) -> list[str]:
         """Refuse new peers, which need a reload or a restart of corosync-qdevice, if that would cost the quorum."""
@@ -134,6 +152,7 @@ class PacemakerCluster:
             "change the key of corosync": bool(self._new_key),
             "check that corosync has read its file": missed_reload,
             "check the quorum device": needs_qdevice,
+            "restore the quorum, which no node has": self._lacks_quorum,
             "stop and disable keepalived.service": state["services"]["cloudvip-vrrp"]["installed"],
         }
         return {

@@ -21,6 +21,17 @@ def is_forced(state: NodeState) -> bool:
     return 0 < _count(state, "Expected votes") < configured and 2 * _count(state, "Nodes") <= configured
 
 
+def lacks_quorum(state: NodeState) -> bool:
+    """Return whether the node's corosync runs, and has no quorum."""
+    return bool(re.search(r"(?m)^Quorate:\s+No", state.get("quorum", "")))
+
+
+def members_seen(state: NodeState) -> int:
+    """Return the number of nodes in this node's part of the cluster; 0 if its corosync does not run."""
+    found = re.search(r"(?m)^Nodes:\s+(\d+)", state.get("quorum", ""))
+    return int(found[1]) if found else 0
+
+
 def has_suspended_device(state: NodeState) -> bool:
     """Return whether `cloudvip maintenance off --force` has taken the device's vote. Its daemon then cannot start."""
     return bool(re.search(r"(?m)^quorum\.device\.votes .* = 0$", state["running"]))

@@ -55,6 +55,11 @@ def test_the_quorum_status_says_whether_one_more_node_can_be_lost(
     assert bool(found.remedy) == (said != SPARE)
 
 
+@pytest.mark.parametrize("column", ["", "   A,V,NMW"])
+def test_the_remedy_names_the_lost_nodes(column: str) -> None:
+    assert read(SHOWN.format(2, 2, "Quorate", column), "", ["n1", "n2", "n3"]).remedy == "bring n3 back"
+
+
 def test_the_quorum_status_is_empty_if_the_output_has_no_votes() -> None:
     assert read("Cannot initialize QUORUM service\n", "qd1") == QuorumStatus()
 

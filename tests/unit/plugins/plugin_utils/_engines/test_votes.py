@@ -16,13 +16,13 @@ RUNNING = f"totem.interface.0.knet_ping_timeout (u32) = 4000\nquorum.device.net.
 WHOLE, WITH_DEVICE, FORCED = (2, 3, 2, 1), (1, 3, 2, 1), (1, 1, 1, 0)
 
 
-def cluster(votes, device=DEVICE):
+def cluster(votes, device=DEVICE, quorate="Yes"):
     """Return a pair whose corosync.conf has another ping timeout than the running corosync."""
     unit = {"state": "active", "enabled": True, "installed": False}
     state = {
         "key": "same", "conf": CONF, "resources": [], "references": [],
         "running": f"{RUNNING}quorum.device.votes (u32) = {votes[3]}\n",
-        "quorum": "Nodes: {}\nQuorate: Yes\nExpected votes: {}\nQuorum: {}\n".format(*votes),
+        "quorum": "Nodes: {}\nExpected votes: {}\nQuorum: {}\n".format(*votes) + f"Quorate: {quorate}\n",
         "services": dict.fromkeys(("pacemaker", "corosync", "corosync-qdevice", "cloudvip-vrrp"), unit),
     }  # fmt: skip
     return PacemakerCluster({**MODEL, "groups": []}, {"n1": state}, "ours", device=device)
@@ -46,3 +46,10 @@ def test_a_dead_node_is_replaced_without_restarting_corosync_qdevice():
 def test_changing_the_quorum_device_is_refused_while_a_node_is_missing(votes):
     assert cluster(votes).problems == []
     assert any("The VIPs would stop" in each for each in cluster(votes, "192.0.2.98").problems) is (votes != WHOLE)
+
+
+@pytest.mark.parametrize(("quorate", "is_refused"), [("No", True), ("Yes", False)])
+def test_a_run_is_refused_while_absent_nodes_cost_the_quorum(quorate, is_refused):
+    problems = cluster((1, 3, 2, 1), quorate=quorate).problems
+
+    assert any("no quorum" in each and "Bring n2 back" in each for each in problems) is is_refused
