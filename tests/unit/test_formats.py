@@ -78,7 +78,17 @@ def test_a_release_s_health_message_is_understood(sent):
     assert health.generation == (Generation(3, "d3", "v3") if "generation" in sent else Generation(vips="r1"))
     assert list(health.held) == sent.get("held", [])
     assert [list(move) for move in health.moves] == [move[:4] for move in sent.get("moves", ())]
-    assert [each.unserved for each in health.fitness.values()] == [("172.20.136.140",)] * ("fitness" in sent)
+    lost = [{loss.address for loss in each.losses} for each in health.fitness.values()]
+    assert lost == [{"172.20.136.140"}] * ("fitness" in sent)
+
+
+def shape(value):
+    """Return the keys and the lengths of tuples in a part of a message. A list of texts may have any length."""
+    if isinstance(value, dict):
+        return {name: shape(each) for name, each in value.items()}
+    if isinstance(value, list):
+        return [] if all(isinstance(each, str) for each in value) else [shape(each) for each in value]
+    return type(value)
 
 
 def test_a_health_message_has_the_fields_without_which_a_release_would_reject_it():
@@ -88,7 +98,7 @@ def test_a_health_message_has_the_fields_without_which_a_release_would_reject_it
     sent = json.loads(health.encode())
 
     assert health.moves == (VoluntaryMove("main", 7, "vr1", 60),)
-    assert latest.items() <= sent.items()
+    assert {name: shape(sent[name]) for name in latest} == shape(latest)
     assert decode(HealthMessage("r1", {}).encode()) == HealthMessage("r1", {})
 
 

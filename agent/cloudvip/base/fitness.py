@@ -1,78 +1,135 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A node's fitness for a VIP group: all that its peers need to know to decide whether the group should move there."""
 
-from typing import NamedTuple, Set, Tuple
+from typing import AbstractSet, FrozenSet, Iterable, NamedTuple, Set, Tuple
 
-# The node would not take over; a probe gave no result; the node could claim some VIPs, but not serve their clients.
-UNFIT, UNCERTAIN, DEGRADED = "unfit", "uncertain", "degraded"
+# The causes of a Loss. With these four, the VIP is down for all of its clients.
+# Its interface is missing, or has no carrier.
+NO_LINK = "link"
+# The cloud has refused it or has not answered, or the kernel does not accept the address. A standby remembers this.
+CLAIM_FAILED = "claim"
+# The node's configuration is out of date, and lacks the VIP.
+NOT_CONFIGURED = "configuration"
+# The cloud has deleted the VIP, or a run has just added it and it has never been served. It is no reason for a move.
+NO_NODE_SERVES = "all nodes"
+_DOWN = (NO_LINK, CLAIM_FAILED, NOT_CONFIGURED, NO_NODE_SERVES)
+# With this cause, only the routed clients are lost. Any other cause names a closed port, the same way on all nodes.
+NO_FORWARDING = "forwarding"
+
+# The flaws, which concern the whole group.
+# The node fails `cloudvip doctor`.
+UNFIT = "unfit"
 # Accompanies UNFIT if the node cannot be elected now: it is in maintenance, fails a check, or its engine is stopped.
 BARRED = "barred"
-# The node has missed a change; it holds the group without one of its VIPs for that reason.
-STALE, INCOMPLETE = "stale", "incomplete"
-# The node holds the group with a pending VIP that another node may be able to serve.
-PENDING = "pending"
-# The node lacks the holder's connections: it is catching up, or its connection sync does not run.
-BEHIND, UNSYNCED = "behind", "unsynced"
-# The group has just failed on the node; it would probably fail there again; it keeps failing right after its claim.
-FAILED, SUSPECT, FLAPPING = "failed", "suspect", "flapping"
+# A probe gave no result.
+UNCERTAIN = "uncertain"
+# The node has a Loss that another node might not have.
+DEGRADED = "degraded"
+# The node has missed a change that some peer has.
+STALE = "stale"
+# The node lacks the holder's connections, because it is catching up.
+BEHIND = "behind"
+# The node lacks them because its connection sync does not run.
+UNSYNCED = "unsynced"
+# The group has just failed on the node.
+FAILED = "failed"
+# The group has failed there in the last minutes, and would probably fail again.
+SUSPECT = "suspect"
+# The group keeps failing there right after its claim.
+FLAPPING = "flapping"
 # The latest claim, or start of an essential service, has failed on the node, however long ago.
 UNPROVEN = "unproven"
 # An essential service has failed on the node, or could not start there.
 SERVICE_FAILS = "service fails"
+# The node has asked the cloud's API, and has got no usable answer.
+NO_API = "no api"
+# A claim has failed on the node so long ago that it no longer counts as a Loss.
+REFUSED_BEFORE = "refused before"
+# The engine keeps the group from the node for some seconds, because it has just failed there or given the group up.
+BANNED = "banned"
+
+# The flaws that a holder adds to what a peer reports.
+# The peer has missed a change that the holder has.
+OLDER = "older"
+# Neither the peer's health service nor its engine answers.
+MAY_BE_OFF = "may be off"
 
 # The sets of flaws by which the policy judges a node.
 # The node cannot take a group until it is repaired or updated.
 UNABLE = (UNFIT, STALE)
-# The node is not known to be able, so no holder hands a group to it.
+# The node is not known to be able, so it gets no group by a voluntary move.
 NO_TARGET = (*UNABLE, UNCERTAIN)
 # The node's grace period and failback delay restart when these flaws end. Every standby is BEHIND now and then.
 UNHEALTHY = (*NO_TARGET, UNSYNCED)
 # A planned move to the node might fail, or lose connections.
 NOT_READY = (*UNHEALTHY, BEHIND)
-# The engine should elect the node only if no other node is left.
-LAST_CHOICE = (*UNABLE, DEGRADED, UNSYNCED, FAILED, SUSPECT)
-# The same, but only during a planned move that has rejected the node.
-LAST_CHOICE_IN_MOVE = (BEHIND, UNCERTAIN)
+
+# How current a fitness is. A standby makes a takeover check when a holder asks for one: see policy/takeover_check.py.
+# The node's health service does not answer, so nothing is known.
+SILENT = "silent"
+# The node has not been asked. Its links are current, its ports and routes up to 30 s old, and its API is untested.
+UNCHECKED = "unchecked"
+CHECKING = "checking"
+CHECKED = "checked"
+
+
+class Loss(NamedTuple):
+    """A VIP that a node does not serve, or would not, to all or some of its clients."""
+
+    address: str
+    cause: str
+
+    @property
+    def is_total(self) -> bool:
+        """True if the VIP is down for all of its clients."""
+        return self.cause in _DOWN
+
+
+def losses_of(addresses: Iterable[str], cause: str) -> FrozenSet[Loss]:
+    return frozenset(Loss(address, cause) for address in addresses)
 
 
 class Fitness(NamedTuple):
     """How well one node could serve one group. The default is a fit node.
 
     flaws: some of the constants above. reason: their causes and remedies, for people.
-    unserved: the addresses of the VIPs that the node cannot serve. temporary: all flaws may go away by themselves.
-    failed: those of `unserved` that lack their link, or have failed in the node's latest turn; the others would arrive.
-    without_link: those of `failed` that lack their link now. closed_ports: labels of the ports that it closes.
-    last_turn: the nodes number the turns that serve nothing. This is the node's latest, or 0.
+    temporary: all flaws may go away by themselves. check: SILENT, UNCHECKED, CHECKING or CHECKED.
+    last_turn: the nodes number the turns in which a holder serves nothing. This is the node's latest, or 0.
+    has_just_left: the node has just given a peer a try, although it still served a part of the group.
     """
 
     flaws: Tuple[str, ...] = ()
     reason: str = ""
-    unserved: Tuple[str, ...] = ()
+    losses: FrozenSet[Loss] = frozenset()
     temporary: bool = True
-    failed: Tuple[str, ...] = ()
-    without_link: Tuple[str, ...] = ()
-    closed_ports: Tuple[str, ...] = ()
+    check: str = UNCHECKED
     last_turn: int = 0
+    has_just_left: bool = False
 
     def has(self, *flaws: str) -> bool:
         return any(flaw in self.flaws for flaw in flaws)
 
-    def defects(self) -> Set[str]:
-        """Return the addresses that the node cannot serve, and the labels of its closed ports."""
-        return {*self.unserved, *self.closed_ports}
+    def addresses(self, *causes: str) -> Set[str]:
+        """Return the addresses of the losses with one of these causes."""
+        return {loss.address for loss in self.losses if loss.cause in causes}
 
-    def serves_more_than(self, other: "Fitness") -> bool:
-        """Return whether the node could serve all VIPs that the other can, and more."""
-        return self.defects() < other.defects()
+    @property
+    def down(self) -> Set[str]:
+        """The addresses that the node serves to no client."""
+        return self.addresses(*_DOWN)
 
-    def is_healthier_than(self, holder: "Fitness") -> bool:
-        """Return whether a holder with a defect should give way to this node."""
-        return self.serves_more_than(holder) and not self.has(*UNABLE) and not self.loses_service(holder)
-
-    def loses_service(self, holder: "Fitness") -> bool:
-        """Return whether an essential service is known to fail on this node, but not on the holder."""
-        return self.has(SERVICE_FAILS) and not holder.has(SERVICE_FAILS)
+    @property
+    def defects(self) -> Set[Loss]:
+        """The losses that another node might not have."""
+        return {loss for loss in self.losses if loss.cause != NO_NODE_SERVES}
 
     def with_flaw(self, flaw: str, reason: str = "", temporary: bool = True) -> "Fitness":
-        flaws, reasons = tuple(sorted({*self.flaws, flaw})), "; ".join(filter(None, (self.reason, reason)))
+        flaws = tuple(sorted({*self.flaws, flaw}))
+        reasons = "; ".join(filter(None, (self.reason, reason)))
         return self._replace(flaws=flaws, reason=reasons, temporary=self.temporary and temporary)
+
+    def with_losses(self, losses: AbstractSet[Loss]) -> "Fitness":
+        return self._replace(losses=self.losses.union(losses))
+
+
+SILENT_PEER = Fitness(reason="it does not answer", check=SILENT)

@@ -31,6 +31,10 @@ class Generation(NamedTuple):
 
         return migrations.has_missed(self.vips, other.number, other.vips)
 
+    def is_older_than(self, other: "Generation") -> bool:
+        """Return whether this generation has missed a change of `other`, and not the other way round too."""
+        return self.has_missed(other) and self.number < other.number
+
 
 def generation_of(config: Config) -> Generation:
     """Return the generation of a node's configuration. Raises ConfigError."""

@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Turn what releases up to 0.8.0 have stored or sent, format 1, into today's format. Import this only for such data.
+"""Turn what earlier releases have stored or sent into today's format. Import this only for such data.
 
-Format 1 has no key `format`, and each release has added keys to it. What cannot be derived stays empty, for unknown.
-The readers validate the results, so each function may raise KeyError, TypeError, ValueError and AttributeError.
+Format 1, up to 0.8.0, has no key `format`, and each release has added keys to it. What cannot be derived stays empty,
+for unknown. The readers validate the results, so each function may raise KeyError, TypeError, ValueError and
+AttributeError.
 """
 
 from typing import Any, Dict, Sequence
@@ -37,7 +38,18 @@ def record(files: Sequence[_Data], booted: float) -> _Data:
 
 
 def health(fields: _Data) -> _Data:
-    """Migrate a health message. Without a generation, its `revision` is the fingerprint of the sender's groups."""
+    """Migrate a health message. Format 2, of 0.9.0, has three lists of addresses, each of which contains the next."""
+    if "format" not in fields:
+        fields = _health_of_format_1(fields)
+    details = []
+    for (first, _groups), (failed, without_link, _ports, last_turn) in zip(fields["fitness"], fields["more"]):
+        losses = {"forwarding": first[2], "claim": failed, "link": without_link}
+        details.append([losses, "unchecked", last_turn, False])
+    return {**fields, "details": details}
+
+
+def _health_of_format_1(fields: _Data) -> _Data:
+    """Without a generation, the message's `revision` is the fingerprint of the sender's groups."""
     empty: _Data = {
         **dict.fromkeys(("answered", "groups", "in_run")),
         **dict.fromkeys(("fitness", "held", "moves", "failing_back", "starting"), ()),

@@ -33,6 +33,7 @@ class NetlinkWatcher:
 
     problem: why some events will not arrive, so that the caller has to poll; empty if all will.
     rate: returns what a message of NETLINK_ROUTE means. It gets an empty message if events are lost.
+    is_woken: another thread has called wake(). The waiting thread resets it.
     """
 
     def __init__(self, subscribed: Mapping[int, int]) -> None:
@@ -40,6 +41,8 @@ class NetlinkWatcher:
         self.rate: Callable[[bytes], int] = lambda _message: INTERFACE
         self.problem, self._has_event, self._clock = "", False, Clock()
         self._pause = Deadline(self._clock, 0.0)
+        self.is_woken = False
+        self._alarm, self._button = socket.socketpair()
         for protocol, groups in subscribed.items():
             try:
                 channel = socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, protocol)
@@ -65,16 +68,26 @@ class NetlinkWatcher:
         """
         return self._wait_for(INTERFACE, seconds)
 
+    def wake(self) -> None:
+        """End the present wait, and the later ones until `is_woken` is reset."""
+        self.is_woken = True
+        with contextlib.suppress(OSError):
+            self._button.send(b".", socket.MSG_DONTWAIT)
+
     def _wait_for(self, least: int, seconds: float) -> bool:
         deadline = Deadline(self._clock, seconds)
         while True:
-            ready = select.select(list(self.channels), [], [], max(0.0, deadline.remaining()))[0]
+            timeout = 0.0 if self.is_woken else max(0.0, deadline.remaining())
+            ready = select.select([*self.channels, self._alarm], [], [], timeout)[0]
+            if self._alarm in ready:
+                ready.remove(self._alarm)
+                self._alarm.recv(4096)
             if ready:
                 self._clock.sleep(max(0.0, self._pause.remaining()))
                 self._pause = Deadline(self._clock, _PAUSE)
             found = max(map(self._read, ready), default=FOREIGN)
             self._has_event |= found > FOREIGN
-            if found >= least or deadline.remaining() <= 0:
+            if found >= least or self.is_woken or deadline.remaining() <= 0:
                 return found >= least
 
     def _read(self, channel: socket.socket) -> int:

@@ -24,6 +24,8 @@ LOSSES = "losses-"
 HAS_FENCED = "has-fenced"
 # Prefixes of a group's state files: the audit's findings, the claim statistics, the marker of an unfinished apply().
 AUDITED, CLAIMS, APPLY_LATER = "audit-", "claims-", "due-"
+# Key in the audit's file: LocalNode.membership() at the last audit that the cloud has answered.
+MEMBERSHIP = "membership"
 # Prefix of the state file with the last codes of a group's monitors. It exists while Pacemaker runs the group here.
 MONITORED = "monitor-"
 # State file with the monotonic time at which this node last changed an MTU.
@@ -32,7 +34,7 @@ MTU_SET = "mtu-set"
 HINTS = "hints"
 # Prefix of the lock that is held during a planned move of a group.
 MOVING = "move."
-# Prefix of the state files with the reason why this node hands a group over of its own accord.
+# Prefix of the state files with the reason for such a move.
 HANDING_OVER = "giving-way-"
 # Prefix of the claim files. The controller and corosync.conf look for them too.
 _CLAIMED = "claimed-"
@@ -245,7 +247,7 @@ class State:
     def hints(self, group: str) -> Dict[str, Any]:
         """Return the health service's latest hints for a group. Any may be missing.
 
-        flaws, unserved: this node's. failback: the reason, while a peer hands the group back.
+        flaws, losses: this node's. failback: the reason, while a peer hands the group back.
         flaps_on_peer: present only if no peer would serve a flapping group better.
         """
         return dict((self.read(HINTS) or {}).get(group, {}))

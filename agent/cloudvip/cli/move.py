@@ -6,14 +6,14 @@ from typing import Dict, List, Sequence
 
 from cloudvip.base.config import Config
 from cloudvip.base.process import ProcessError
-from cloudvip.base.state import MOVING, BusyError
+from cloudvip.base.state import BusyError
 from cloudvip.base.systemd import is_shutting_down
 from cloudvip.cli import background
 from cloudvip.cli.handlers import Invocation
 from cloudvip.cli.targets import MoveTargets
 from cloudvip.core.mover import Mover
 from cloudvip.core.pins import pin_group
-from cloudvip.engines.move import PlannedMove, delivered_to, move, wait_for_packets
+from cloudvip.engines.move import PlannedMove, delivered_to, locked_for_move, move, wait_for_packets
 from cloudvip.engines.peers import peers
 from cloudvip.engines.registry import active_engine
 from cloudvip.engines.steering import MoveError, Steering
@@ -34,9 +34,10 @@ def run(call: Invocation) -> int:
         groups = _groups(mover, config, options.group, options.to)
         if options.stand_aside:
             return _stand_aside(call, config, groups)
+        reason = "this node is shutting down" if options.at_shutdown else "a planned move"
         with contextlib.ExitStack() as locks:
             for group in groups:
-                locks.enter_context(mover.state.lock(MOVING + group))
+                locks.enter_context(locked_for_move(mover, group, reason))
             return _move(call, config, _plan(call, config, groups))
     except BusyError:
         call.errors.write("cloudvip: another move of the group is under way. Nothing was moved.\n")

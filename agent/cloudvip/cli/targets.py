@@ -5,6 +5,7 @@ import contextlib
 from typing import Dict, List, Sequence, Set
 
 from cloudvip.base.clock import Deadline
+from cloudvip.base.comparison import loses_service
 from cloudvip.base.config import Config
 from cloudvip.base.fitness import UNFIT, Fitness
 from cloudvip.base.generation import generation_of
@@ -78,7 +79,7 @@ class MoveTargets:
         while True:
             found = self._rejected(group, source, nodes)
             fitness, able = self._fitness(group), [node for node in nodes if node not in found]
-            failing = [node for node in able if fitness[node].loses_service(fitness.get(source, Fitness()))]
+            failing = [node for node in able if loses_service(fitness[node], fitness.get(source, Fitness()))]
             if len(failing) < len(able) or (able and may_retry):
                 return [node for node in able if node not in failing] or able
             found.update((node, fitness[node]._replace(temporary=False)) for node in failing)

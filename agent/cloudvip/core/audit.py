@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The audit: compare this node's claim with the cloud, and then take VIPs back or give the group up."""
 
-from typing import Any, Callable, Container, Dict, List, Sequence, Set, Tuple
+from typing import Any, Callable, Container, Dict, List, Optional, Sequence, Set, Tuple
 
 from cloudvip.base import crash
 from cloudvip.base.clock import Deadline, StallGuard
@@ -22,7 +22,7 @@ from cloudvip.base.model import (
     decide_audit,
 )
 from cloudvip.base.netdev import NetdevError, observations
-from cloudvip.base.state import APPLY_LATER, AUDITED, HAS_FENCED, BusyError
+from cloudvip.base.state import APPLY_LATER, AUDITED, HAS_FENCED, MEMBERSHIP, BusyError
 from cloudvip.core import events
 from cloudvip.core.locations import ClaimLocations, locate_claimed
 from cloudvip.core.mover import Mover
@@ -83,6 +83,11 @@ def retry(mover: Mover, name: str, split: _Split = dict, may_be_split: bool = Fa
     return _repair(mover, name, _TIMEOUT + mover.pace("claim_timeout", LONG_CALL), split, may_be_split)
 
 
+def audit_now(mover: Mover, name: str, seconds: float, split: _Split) -> Result:
+    """Audit a group at once, and repair what takes no longer than `seconds`."""
+    return _repair(mover, name, seconds, split, False)
+
+
 def _repair(mover: Mover, name: str, seconds: float, split: _Split, may_be_split: bool) -> Result:
     result = Result(Outcome.SUCCESS)
     try:
@@ -130,7 +135,10 @@ class _RepairingAudit:
         self._before = mover.state.read(AUDITED + claim.group) or {}
         # By address: how often the VIP was taken back, and when most recently.
         self._counts: Dict[str, Any] = self._before.get("reclaims", {})
-        self._given_up, self._is_frozen = "", False
+        self._given_up = ""
+        self._is_frozen: Optional[bool] = False
+        # Read before the cloud, so that a later change is never taken for audited.
+        self._membership = mover.membership()
 
     def run(self) -> Result:
         """Audit the group, repair what can be repaired, and store the findings. Raises NetdevError and OSError."""
@@ -140,8 +148,10 @@ class _RepairingAudit:
         # A stale read looks the same as a takeover by another node. Claiming again is harmless after a stale read, but
         # in a split brain the two halves would take the group in turns. Waiting is safe in both cases.
         is_waiting = assigned.is_unconfirmed_takeover(claim) and (self._may_be_split or bool(self._unreachable()))
-        no_reclaim, self._is_frozen = self._not_to_reclaim(assigned), mover.is_frozen()
-        decision = _decide(claim, assigned, assigned.places if is_waiting or self._is_frozen else no_reclaim)
+        no_reclaim = self._not_to_reclaim(assigned)
+        self._is_frozen = mover.is_frozen()
+        left_alone = assigned.places if is_waiting or self._is_frozen else no_reclaim | self._of_majority(assigned)
+        decision = _decide(claim, assigned, left_alone)
         taken = self._taken(assigned)
         contested = ", ".join(sorted(no_reclaim & taken.keys()))
         if contested:
@@ -172,6 +182,13 @@ class _RepairingAudit:
         self._finish(decision, locations, new, results, is_waiting)
         return Result(decision.outcome, decision.reason)
 
+    def _of_majority(self, locations: ClaimLocations) -> Set[str]:
+        """Return the addresses that a majority may have, if this node does not know whether it has quorum."""
+        if self._is_frozen is not None:
+            return set()
+        places = locations.places.items()
+        return {a for a, place in places if place.presence is Presence.UNKNOWN or locations.is_with_peer(place)}
+
     def _remember(self, locations: ClaimLocations) -> None:
         """Store which VIPs the cloud delivers here, for a claim during a later outage of its API."""
         record, places = self._mover.record(self._name), locations.places.items()
@@ -191,6 +208,7 @@ class _RepairingAudit:
             group = self._known_group(config, group)
             retried = {address for address, each in claim.pending.items() if each.cause in _RETRIED} - results.keys()
             retried -= locations.of_other_groups(self._name) | locations.answered_by_peers()
+            retried -= self._of_majority(locations)
             again = retried.union(vip.address for vip in lost)
             vips = [
                 s.vip
@@ -302,6 +320,7 @@ class _RepairingAudit:
             fields = dict(self._work.fields, vips=len(claim.vips), problem=problem)
             mover.log_result(Operation.AUDIT, name, Result(decision.outcome, decision.reason), self._now, fields)
         seen = {"at": self._date, "cloud": cloud, "problem": problem, "reclaims": self._counts}
+        seen[MEMBERSHIP] = before.get(MEMBERSHIP, self._membership) if locations.unknown() else self._membership
         if rivals:
             seen["rivals"] = rivals
         if self._given_up:

@@ -14,6 +14,7 @@ from cloudvip.core.address import is_abandoned, isolation_reason, lost_heartbeat
 from cloudvip.core.events import MOVED, record_event
 from cloudvip.core.failures import CHECK, CLAIM, PACE
 from cloudvip.core.leaving import why_to_give_up
+from cloudvip.core.losses import known_failures
 from cloudvip.core.maintenance import LEAVE_COMMAND
 from cloudvip.core.node import ANNOUNCE_SECONDS, LocalNode
 from cloudvip.core.reconcile import PATIENCE, Work, commit, describe, reconcile, record_pending, updated
@@ -87,7 +88,7 @@ def _claim(node: LocalNode, name: str, engine_knows: EngineKnows, patience: floa
     group = node.withheld.exclude_from(config.group_to_start(name, engine_knows))
     work.fields["vips"] = len(group.vips)
     # The owner of a foreign cluster expects that each start with a failed VIP fails.
-    known = set() if config.has_foreign_engine else node.record(name).read().known_failed()
+    known = set() if config.has_foreign_engine else known_failures(node.record(name).read(), False, began)
     held, interfaces = node.state.held(name), node.netdev.read()
     isolation = "" if held else _isolation(node, config, group, interfaces)
     if isolation:
@@ -107,7 +108,7 @@ def _claim(node: LocalNode, name: str, engine_knows: EngineKnows, patience: floa
             commit(node, new)
             if not config.exclusive:
                 node.announce(name, ANNOUNCE_SECONDS)
-            node.record(name).change(ask_at=NEVER)
+            node.record(name).change(ask_at=NEVER, offered_at=NEVER)
             reason = "" if held else why_to_give_up(node, new, interfaces, known, is_claim=True)
             work.fields["problem"] = reason or describe(new.pending)
             return Result(Outcome.FAILED if reason else Outcome.SUCCESS, reason)

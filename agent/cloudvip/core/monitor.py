@@ -11,6 +11,7 @@ from cloudvip.base.netdev import Interface, NetdevError, find, link_faults, obse
 from cloudvip.base.state import BusyError
 from cloudvip.core.address import is_taken_over, lost_address, lost_heartbeat
 from cloudvip.core.leaving import why_to_give_up
+from cloudvip.core.losses import known_failures
 from cloudvip.core.node import PROBE_SECONDS, LocalNode
 from cloudvip.core.reconcile import commit, describe, record_pending
 from cloudvip.core.release import release, unless_released
@@ -73,7 +74,8 @@ def _why_to_fail(node: LocalNode, claim: Claim, interfaces: Sequence[Interface])
             # No peer can be asked, and one of them has probably taken over.
             node.record(claim.group).change(trouble=isolation, lingers=False)
             return isolation
-    return why_to_give_up(node, claim, interfaces, node.record(claim.group).read().known_failed())
+    known = known_failures(node.record(claim.group).read(), True, node.clock.monotonic())
+    return why_to_give_up(node, claim, interfaces, known)
 
 
 def _repair(node: LocalNode, name: str, began: float) -> Result:

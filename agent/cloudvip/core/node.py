@@ -5,6 +5,7 @@ import contextlib
 from typing import TYPE_CHECKING, Any, Callable, Dict, List, Optional, Sequence, Set, Tuple
 
 from cloudvip.base.clock import Clock, Deadline
+from cloudvip.base.comparison import Situation
 from cloudvip.base.config import CHECKS_FILE, CONFIG_FILE, Config, ConfigError, read
 from cloudvip.base.fitness import Fitness
 from cloudvip.base.log import Log
@@ -14,6 +15,7 @@ from cloudvip.base.state import CLAIMS, DURABLE_DIRECTORY, MONITORED, State
 from cloudvip.core.evidence import Evidence, latest_evidence
 from cloudvip.core.failures import Failures
 from cloudvip.core.linger import Lingering
+from cloudvip.core.losses import failed_claims
 from cloudvip.core.maintenance import Maintenance
 from cloudvip.core.record import RecordFile
 from cloudvip.core.withheld import Withheld
@@ -55,10 +57,12 @@ class LocalNode:
         self.stall_limit = 1.0
         # The reason that the history records for claims and releases, if the caller knows one.
         self.reason = ""
-        # Returns HealthExchange.candidates(). The default suits an engine that cannot be asked to choose another node.
-        self.ask_peers: Callable[[str, Callable[[Fitness], bool], bool], Optional[Dict[str, Fitness]]] = lambda *_: {}
-        # Returns whether the engine lets this node keep its groups although it must not claim anything.
-        self.is_frozen: Callable[[], bool] = bool
+        # See engines/asking.py. The default suits an engine that cannot be asked to choose another node.
+        self.ask_peers: Callable[[str, Situation], Optional[Dict[str, Fitness]]] = lambda _group, _situation: {}
+        # Returns whether the engine lets this node keep its groups although it must not claim any; None if unknown.
+        self.is_frozen: Callable[[], Optional[bool]] = lambda: False
+        # Returns a text that changes whenever a node joins or leaves this node's part of the cluster.
+        self.membership: Callable[[], str] = lambda: ""
 
     def config(self) -> Config:
         """Read the configuration file. It is only parsed again if its content has changed. Raises ConfigError."""
@@ -127,8 +131,11 @@ class LocalNode:
     def left_out(self, group: Group, interfaces: Optional[Sequence[Interface]]) -> Set[str]:
         """Return the addresses of a group that this node does not serve as its holder, or could not as a standby."""
         claim = self.state.held(group.name)
-        new = (address for address, each in claim.pending.items() if each.cause is Cause.NEW) if claim else ()
-        return self.record(group.name).read().unserved(claim, link_faults(interfaces, group.vips)).union(new)
+        failed = failed_claims(claim, self.record(group.name).read()).union(link_faults(interfaces, group.vips))
+        pending = claim.pending.items() if claim else ()
+        gone = {address for address, each in pending if each.is_gone}
+        new = {address for address, each in pending if each.cause is Cause.NEW}
+        return (failed - gone) | new
 
     def evidence(self, name: str) -> Optional[Evidence]:
         """Return the result of this node's latest start of a service, also from before a reboot."""

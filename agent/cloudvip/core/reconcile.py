@@ -10,6 +10,7 @@ from cloudvip.base.errors import AbortReason, CloudError, ErrorKind
 from cloudvip.base.model import Cause, Claim, Group, Pending, Vip
 from cloudvip.base.netdev import Interface, link_faults
 from cloudvip.core.events import MISSING, record_loss, record_restored
+from cloudvip.core.losses import failed_causes, failed_claims
 from cloudvip.core.node import LocalNode
 from cloudvip.core.release import removable
 
@@ -149,10 +150,10 @@ def commit(node: LocalNode, claim: Claim) -> int:
         node.netdev.remove(node.netdev.read(), dropped)
     node.state.write_claim(claim)
     file = node.record(name)
-    file.change(failed={address: cause.value for address, cause in claim.failed().items()})
+    file.change(failed=failed_causes(claim))
     record = file.read()
     # A link's state is read afresh, so only the other failures stand until a success.
-    failed = record.unserved(claim, ())
+    failed = failed_claims(claim, record)
     is_transient = record.is_transient and bool(failed) and failed <= record.unanswered()
     file.tried(describe({a: claim.pending[a] for a in failed}), is_transient, renew=not (before and before.complete))
     return len(dropped)

@@ -2,10 +2,10 @@
 """All that a node remembers of its turns as the holder of a group, in one state file. No memory forbids a failover."""
 
 import contextlib
-from typing import Any, Dict, Iterable, Mapping, NamedTuple, Optional, Sequence, Set
+from typing import Any, Dict, Iterable, Mapping, NamedTuple, Sequence, Set
 
 from cloudvip.base.clock import Clock
-from cloudvip.base.model import SPLIT_HOLD_DOWN, Cause, Claim
+from cloudvip.base.model import SPLIT_HOLD_DOWN, Cause
 from cloudvip.base.state import State
 from cloudvip.core.events import QUEUE
 
@@ -40,6 +40,10 @@ class GroupRecord(NamedTuple):
     # When the holder asks its peers again, and Fitness.last_turn.
     ask_at: float = NEVER
     last_turn: int = 0
+    # The last comparison has not come to a result.
+    is_undecided: bool = False
+    # When this node last gave a peer a try while it served a part of the group.
+    offered_at: float = NEVER
     # Why the held group has failed, because the engine's stop carries no reason, and whether its VIPs may linger.
     trouble: str = ""
     lingers: bool = False
@@ -49,17 +53,6 @@ class GroupRecord(NamedTuple):
     split: Mapping[str, int] = {}
     # See failures.py.
     failures: Mapping[str, Any] = {}
-
-    def unserved(self, claim: Optional[Claim], without_link: Iterable[str]) -> Set[str]:
-        """Return the addresses that this node cannot serve, as far as it knows. claim: its present one, if any."""
-        failed = {address: cause.value for address, cause in claim.failed().items()} if claim else self.failed
-        of_cloud = _with_causes(failed, Cause.REFUSED, Cause.NO_ANSWER).difference(self.delivered)
-        gone = (address for address, each in claim.pending.items() if each.is_gone) if claim else ()
-        return of_cloud.union(without_link, _with_causes(failed, Cause.ADDRESS)).difference(gone)
-
-    def known_failed(self) -> Set[str]:
-        """Return the addresses whose failure the peers have been asked about."""
-        return self.unserved(None, _with_causes(self.failed, Cause.LINK))
 
     def unanswered(self) -> Set[str]:
         return _with_causes(self.failed, Cause.NO_ANSWER)

@@ -12,8 +12,6 @@ from cloudvip.base.model import Group
 from cloudvip.base.state import State
 
 _FILE = "withheld"
-# The state file with the names of the peers that have missed a change which this node has.
-OUTDATED_PEERS = "outdated-peers"
 # The state file that exists once this node has received a health message or adverts since its boot.
 HEARD_PEER = "heard-peer"
 # Seconds until the list expires. This is longer than a restart of the health service on either node.

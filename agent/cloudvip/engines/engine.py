@@ -92,13 +92,13 @@ class Engine(abc.ABC):
     """Base class of the engines. Its methods return within seconds.
 
     name: the engine's name in the inventory. has_membership: the engine has standby and quorum.
-    chooses_target: a planned move can choose the target node.
+    chooses_target: a planned move can choose the target node. checks_standbys: it runs the health checks there too.
     unprivileged_commands: for each of our programs that the engine does not run as root, the user and a command that
     has no effect. Health checks are not listed.
     """
 
     name = ""
-    has_membership = chooses_target = False
+    has_membership = chooses_target = checks_standbys = False
     unprivileged_commands: Sequence[Tuple[str, Sequence[str]]] = ()
 
     @abc.abstractmethod

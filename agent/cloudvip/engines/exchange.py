@@ -4,25 +4,33 @@
 import contextlib
 import itertools
 import json
+import math
+import os
 from types import MappingProxyType
-from typing import Any, Callable, Collection, Dict, List, Mapping, NamedTuple, Optional, Sequence, Set, Tuple
+from typing import Any, Callable, Collection, Dict, Iterator, List, Mapping, NamedTuple, Optional, Sequence, Set, Tuple
 
-from cloudvip.base.config import Config, ConfigError
-from cloudvip.base.failover import SILENT
-from cloudvip.base.fitness import BARRED, STALE, UNCERTAIN, Fitness
+from cloudvip.base.config import Config
+from cloudvip.base.fitness import BARRED, OLDER, STALE, UNCERTAIN, Fitness, Loss
 from cloudvip.base.generation import Generation, decode_generation
 from cloudvip.base.model import Group
 from cloudvip.base.netlink import NetlinkWatcher
-from cloudvip.base.process import ProcessError
 from cloudvip.core.budget import VoluntaryMove, parse_moves
 from cloudvip.core.mover import Mover
 from cloudvip.core.pins import Pin, parse_pins
+from cloudvip.engines.peers import peers
 
+_FORMAT = 3
 # A node that returns with an older release must read the message, to detect that it is out of date. It may need these
-# fields, a fifth field in each move (0.4.0), and exactly four in each fitness (0.8.0), so the others are in `more`.
-_CONSTANT_FIELDS = {"format": 2, "unserved": {}, "why": "", "connections": "", "ineligible": ()}
+# fields, a fifth field in each move (0.4.0), exactly four in each fitness (0.8.0), and four in each of `more` (0.9.0).
+_CONSTANT_FIELDS = {"format": _FORMAT, "unserved": {}, "why": "", "connections": "", "ineligible": ()}
+_MORE = ((), (), (), 0)
+# Prefix of a request's token that asks for a takeover check. Any other token asks for a run of doctor.
+TAKEOVER_CHECK = "?"
+# Seconds for which such a request keeps the check going. A holder that still needs it asks again every 5 s.
+REQUEST_LASTS = 7.0
+# State file with the monotonic time of this node's last such request.
+_REQUESTED = "check-requested"
 _NOT_REPORTED = Fitness((UNCERTAIN,), "it runs another version, or lacks the group (run site.yml)", temporary=False)
-_ADDRESSES = ("unserved", "failed", "without_link")
 _TO = ".."
 _NO_GROUPS: Mapping[str, Group] = MappingProxyType({})
 
@@ -57,20 +65,26 @@ class HealthMessage(NamedTuple):
     supersedes: Mapping[str, Sequence[float]] = {}
 
     def fitness_for(self, group: str, known: Generation) -> Fitness:
-        """Return the node's fitness for a group. known: the caller's generation, which the node may not have seen."""
+        """Return the node's fitness for a group. known: the holder's generation, which the node may not have seen."""
         fitness = self.fitness.get(group) or (_NOT_REPORTED.with_flaw(BARRED) if self.fitness else _NOT_REPORTED)
-        if self.generation.has_missed(known) and not fitness.has(STALE):
-            return fitness.with_flaw(STALE, "out of date: it has missed a change (run site.yml)", temporary=False)
-        return fitness
+        if not self.generation.has_missed(known):
+            return fitness
+        reason = "" if fitness.has(STALE) else "out of date: it has missed a change (run site.yml)"
+        return fitness.with_flaw(OLDER).with_flaw(STALE, reason, temporary=False)
 
     def encode(self, groups: Mapping[str, Group] = _NO_GROUPS) -> bytes:
         """Serialize the message as JSON. It has to fit a packet, so equal fitness stands once, with ranges of VIPs."""
         shared: Dict[Fitness, List[str]] = {}
         for name, fitness in self.fitness.items():
-            shared.setdefault(_with_addresses(fitness, _ranges, groups.get(name)), []).append(name)
+            shared.setdefault(fitness, []).append(name)
         fields = dict(self._asdict(), generation=self.generation._asdict(), **_CONSTANT_FIELDS)
-        fields.update(fitness=[(f[:4], names) for f, names in shared.items()], more=[f[4:] for f in shared])
-        fields.update(moves=[(*move, False) for move in self.moves])
+        fields["fitness"] = [((each.flaws, each.reason, (), each.temporary), names) for each, names in shared.items()]
+        fields["more"] = [_MORE] * len(shared)
+        fields["details"] = [
+            (_encode_losses(each, groups.get(names[0])), each.check, each.last_turn, each.has_just_left)
+            for each, names in shared.items()
+        ]
+        fields["moves"] = [(*move, False) for move in self.moves]
         return json.dumps(fields, sort_keys=True, separators=(",", ":")).encode("ascii")
 
 
@@ -78,15 +92,15 @@ def decode(message: bytes, groups: Mapping[str, Group] = _NO_GROUPS) -> Optional
     """Parse a peer's health message, as written by HealthMessage.encode(); None if it is malformed."""
     try:
         fields = json.loads(message.decode("ascii"))
-        if "format" not in fields:
+        if fields.get("format", 1) < _FORMAT:
             from cloudvip.base import migrations
 
             fields = migrations.health(fields)
         return HealthMessage(
             str(fields["revision"]),
             {
-                str(group): _with_addresses(_fitness(*first, *more), _expanded, groups.get(group))
-                for (first, names), more in zip(fields["fitness"], fields["more"])
+                str(group): _decode_fitness(summary, details, groups.get(group))
+                for (summary, names), details in zip(fields["fitness"], fields["details"])
                 for group in names
             },
             answered=None if fields["answered"] is None else _texts(fields["answered"]),
@@ -107,28 +121,28 @@ def decode(message: bytes, groups: Mapping[str, Group] = _NO_GROUPS) -> Optional
         return None
 
 
-def _fitness(flaws: Any, reason: Any, unserved: Any, temporary: Any, *more: Any) -> Fitness:
-    failed, without_link, ports, last_turn = more
-    return Fitness(
-        _texts(flaws), str(reason), unserved, bool(temporary), failed, without_link, _texts(ports), int(last_turn)
-    )
+def _decode_fitness(summary: Any, details: Any, group: Optional[Group]) -> Fitness:
+    flaws, reason, _unused, temporary = summary
+    by_cause, check, last_turn, has_just_left = details
+    losses = frozenset(Loss(address, cause) for cause, each in by_cause.items() for address in _expanded(each, group))
+    return Fitness(_texts(flaws), str(reason), losses, bool(temporary), str(check), int(last_turn), bool(has_just_left))
 
 
-def _with_addresses(
-    fitness: Fitness, convert: Callable[[Any, Optional[Group]], Any], group: Optional[Group]
-) -> Fitness:
-    return fitness._replace(**{field: convert(getattr(fitness, field), group) for field in _ADDRESSES})
+def _encode_losses(fitness: Fitness, group: Optional[Group]) -> Dict[str, Tuple[str, ...]]:
+    causes = {loss.cause for loss in fitness.losses}
+    return {cause: _ranges(fitness.addresses(cause), group) for cause in causes}
 
 
-def _ranges(unserved: Sequence[str], group: Optional[Group]) -> Tuple[str, ...]:
+def _ranges(addresses: Set[str], group: Optional[Group]) -> Tuple[str, ...]:
     """Replace three or more of a group's addresses that follow each other as text by the first and the last."""
-    left, ranges = set(unserved), []
-    addresses = sorted(vip.address for vip in group.vips) if group and unserved else []
-    for run in [list(run) for is_unserved, run in itertools.groupby(addresses, left.__contains__) if is_unserved]:
+    labels = set(addresses)
+    ordered = sorted(vip.address for vip in group.vips) if group else []
+    runs = [list(run) for is_included, run in itertools.groupby(ordered, addresses.__contains__) if is_included]
+    for run in runs:
         if len(run) > 2:
-            left.difference_update(run)
-            ranges.append(run[0] + _TO + run[-1])
-    return tuple(sorted(left.union(ranges)))
+            labels.difference_update(run)
+            labels.add(run[0] + _TO + run[-1])
+    return tuple(sorted(labels))
 
 
 def _expanded(labels: Any, group: Optional[Group]) -> Tuple[str, ...]:
@@ -153,8 +167,10 @@ class HealthExchange:
 
     interrupt: this watcher's event of a link or an address makes publish() return early.
     renew: returns a message with the present state of the links, for a transport that answers requests.
+    answers_on_request: answers() asks the peers, so one that is silent at first may still answer.
     """
 
+    answers_on_request = False
     interrupt: Optional[NetlinkWatcher] = None
     renew: Optional[Callable[[HealthMessage], HealthMessage]] = None
 
@@ -173,13 +189,30 @@ class HealthExchange:
         """Query the peers, and return the health of each one that reports it, by node name."""
         return {}
 
-    def candidates(self, group: str, is_enough: Callable[[Fitness], bool], is_urgent: bool) -> Dict[str, Fitness]:
-        """Return the present fitness of the peers that the engine may elect for a group, or SILENT, quickly.
+    def answers(self, group: str, is_urgent: bool) -> Iterator[Dict[str, Fitness]]:
+        """Yield each peer's present fitness for a group, at once and then several times a second.
 
-        It may stop at a peer that `is_enough`. is_urgent: the group serves nothing, so it waits less for answers.
+        is_urgent: the group serves nothing.
         """
-        del group, is_enough, is_urgent
-        return {}
+        del group, is_urgent
+        return iter(())
+
+    def reaction_seconds(self, is_urgent: bool, requested_ago: float) -> float:
+        """Return the seconds within which a working health service has reacted to answers() and to a request.
+
+        requested_ago: the result of request_takeover_check().
+        """
+        del is_urgent, requested_ago
+        return 0.0
+
+    def request_takeover_check(self) -> float:
+        """Ask all peers for a takeover check. Return the age of this node's last request if that lasts, or else 0."""
+        state, now = self._mover.state, self._mover.clock.monotonic()
+        age = now - (state.read(_REQUESTED) or {}).get("at", -math.inf)
+        self.request(TAKEOVER_CHECK + os.urandom(3).hex(), list(peers(self._config).values()))
+        with contextlib.suppress(OSError):
+            state.write(_REQUESTED, {"at": now})
+        return age if 0 <= age < REQUEST_LASTS else 0.0
 
     def cached(self) -> Dict[str, HealthMessage]:
         """Return the peers' health without waiting, possibly some seconds old. For callers that loop over publish()."""
@@ -203,19 +236,3 @@ class HealthExchange:
 
     def close(self) -> None:
         """Stop publishing this node's health."""
-
-
-def ask_peers(
-    mover: Mover,
-    exchange_of: Callable[[Mover, Config], HealthExchange],
-    group: str,
-    is_enough: Callable[[Fitness], bool],
-    is_urgent: bool,
-) -> Optional[Dict[str, Fitness]]:
-    """Return HealthExchange.candidates(). After an error, a group that serves a part gets None, and asks again."""
-    try:
-        with contextlib.closing(exchange_of(mover, mover.config())) as exchange:
-            return exchange.candidates(group, is_enough, is_urgent)
-    except (ConfigError, ProcessError, OSError) as error:
-        mover.log.warning(f"{group}: the peers cannot be asked: {error}")
-        return {"a peer": SILENT} if is_urgent else None

@@ -2,13 +2,13 @@
 """Planned moves with any engine: start the move, wait until traffic reaches the new holder, and clean up."""
 
 import contextlib
-from typing import Callable, Dict, List, Optional, Sequence, Set
+from typing import Callable, Collection, Dict, Iterator, List, Optional, Sequence, Set
 
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config
 from cloudvip.base.model import LINGER, Presence
 from cloudvip.base.netdev import NetdevError
-from cloudvip.base.state import BusyError
+from cloudvip.base.state import HANDING_OVER, MOVING, BusyError
 from cloudvip.core.mover import Mover
 from cloudvip.core.release import remove_addresses
 from cloudvip.engines.engine import Engine
@@ -47,13 +47,30 @@ def steering_to(engine: Engine, mover: Mover, config: Config, group: str, nodes:
     return engine.steering(mover, config, group, last)
 
 
+@contextlib.contextmanager
+def locked_for_move(mover: Mover, group: str, reason: str) -> Iterator[None]:
+    """Keep other planned moves of a group out. reason: the history's, if this node releases the group meanwhile.
+
+    Raises BusyError and OSError.
+    """
+    with mover.state.lock(MOVING + group):
+        with contextlib.suppress(OSError):
+            mover.state.write(HANDING_OVER + group, {"reason": reason})
+        try:
+            yield
+        finally:
+            mover.state.remove(HANDING_OVER + group)
+
+
 class PlannedMove:
     """Tracks the planned move of one group.
 
     result: a message on how the move ended; empty while it is running. new_holder: empty unless the move has succeeded.
+    is_recovery: if the API does not answer this node, the engine's word for the new holder is enough.
     """
 
-    def __init__(self, mover: Mover, config: Config, group: str, steering: Steering) -> None:
+    def __init__(self, mover: Mover, config: Config, group: str, steering: Steering, is_recovery: bool = False) -> None:
+        self._is_recovery = is_recovery
         self._mover, self._config, self.group, self._steering = mover, config, group, steering
         self._began = mover.clock.monotonic()
         self._timeout = config.pace("claim_timeout", _IDLE_TIMEOUT)
@@ -90,7 +107,7 @@ class PlannedMove:
         try:
             return delivered_to(self._mover, self._config, self.group, self._left_out) <= {node}
         except MoveError:
-            return False
+            return self._is_recovery
 
     def _extend_lingering(self) -> None:
         """Extend the lingering of the VIPs during a slow move, because packets may still arrive at this node."""
@@ -110,17 +127,19 @@ def move(
     steerings: Dict[str, Steering],
     ended: Callable[[PlannedMove], None],
     at_shutdown: bool = False,
+    recoveries: Collection[str] = (),
 ) -> None:
     """Move several groups in parallel, and wait for the moves to end. Raises ProcessError and OSError.
 
     ended: called with each move when it ends.
     at_shutdown: this node is shutting down, so it does not wait for a group to come back after a failed move.
+    recoveries: the groups whose move is a recovery.
     """
     moves: List[PlannedMove] = []
     with contextlib.ExitStack() as stack:
         for group, steering in steerings.items():
             stack.callback(steering.end)
-            moves.append(PlannedMove(mover, config, group, steering))
+            moves.append(PlannedMove(mover, config, group, steering, group in recoveries))
             steering.begin()
         while moves:
             mover.clock.sleep(_PAUSE)

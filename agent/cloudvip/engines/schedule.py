@@ -32,11 +32,13 @@ class Schedule:
     """The due times of one group's tasks, in seconds on a monotonic clock.
 
     generation: increases with every promotion and demotion, which cancel the task that is running.
+    has_had_rival: a second master has stepped down since the last claim, and the cloud's checks are not over yet.
     """
 
     def __init__(self) -> None:
         self.master = False
         self.generation = 0
+        self.has_had_rival = False
         self._planned: Dict[GroupTask, float] = {}
         self._failures = 0
         self._taken_back = -SPLIT_HOLD_DOWN
@@ -47,6 +49,7 @@ class Schedule:
         """Schedule a claim, because this node is master. claimed: it already has the group, so only check the cloud."""
         self.generation += 1
         self.master = True
+        self.has_had_rival = False
         self._failures = 0
         self._taken_back = -SPLIT_HOLD_DOWN
         self._planned = {GroupTask.MONITOR: now + MONITOR_EVERY, GroupTask.AUDIT: now + AUDIT_EVERY}
@@ -63,10 +66,11 @@ class Schedule:
         self._planned = {GroupTask.RELEASE: now + delay} if 0 < delay < math.inf else {}
         return delay <= 0
 
-    def contest(self, now: float) -> None:
-        """Schedule a cloud check, because a second master has just stepped down and may have claimed the group."""
+    def contest(self, now: float, has_seen_rival: bool = True) -> None:
+        """Schedule a cloud check, because a second master has just stepped down, or there may have been one."""
         if not self.master:
             return
+        self.has_had_rival |= has_seen_rival
         if now - self._contested > _SETTLE[-1]:
             self._contest_began = now
         self._contested = self._settling = now
@@ -99,6 +103,7 @@ class Schedule:
     def claimed(self, now: float, success: bool) -> None:
         """Record the result of a claim. Schedule the follow-up checks, or after a failure a retry with back-off."""
         if success:
+            self.has_had_rival = False
             self._failures = 0
             self._planned[GroupTask.MONITOR] = now + MONITOR_EVERY
             self._planned[GroupTask.AUDIT] = now + AUDIT_EVERY
@@ -109,7 +114,7 @@ class Schedule:
             self._planned[GroupTask.CLAIM] = now + min(_LONGEST_RETRY, 2.0 ** (self._failures - 1))
 
     def checked(self, now: float, elsewhere: bool) -> None:
-        """Record a cloud check, and schedule a claim if any VIP is known to be `elsewhere`."""
+        """Record a cloud check, and schedule a claim if a VIP may be `elsewhere`."""
         if elsewhere:
             self._take_back(now)
         else:
@@ -147,3 +152,4 @@ class Schedule:
             self._planned[GroupTask.CHECK] = max(later[0], now + _PAUSE)
         else:
             self._settling = None
+            self.has_had_rival = False

@@ -57,12 +57,12 @@ class GroupWorker:
             self.schedule.promote(self._now(), claimed=resumed and self._held())
             self._changed.notify()
 
-    def contest(self) -> None:
-        """Schedule a check of the group, because a second master has just stepped down."""
+    def contest(self, has_seen_rival: bool = True) -> None:
+        """Schedule a check of the group, because a second master has just stepped down, or there may have been one."""
         self._mover.record(self._name).change(yielded_at=NEVER)
         with self._changed:
             self._alone = False
-            self.schedule.contest(self._now())
+            self.schedule.contest(self._now(), has_seen_rival)
             self._changed.notify()
 
     def demote(self, delay: float = 0.0, planned: bool = False) -> None:
@@ -153,7 +153,9 @@ class GroupWorker:
                 mover.announce(name)
                 return not self._held()
             places = self._locate().existing().values() if self._held() else ()
-            return not self._held() or any(place.presence is Presence.ELSEWHERE for place in places)
+            # A second master's claim may have worked although the API answers nobody. A needless claim is harmless.
+            lost = (Presence.ELSEWHERE, Presence.UNKNOWN) if self.schedule.has_had_rival else (Presence.ELSEWHERE,)
+            return not self._held() or any(place.presence in lost for place in places)
         if task is GroupTask.MONITOR:
             if not self._monitor():
                 return self._held()

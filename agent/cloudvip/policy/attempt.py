@@ -14,12 +14,12 @@ from cloudvip.base.config import Config
 from cloudvip.base.fitness import BEHIND
 from cloudvip.base.move_kinds import FAILBACK, RECOVERY
 from cloudvip.base.process import ProcessError
-from cloudvip.base.state import HANDING_OVER, MOVING, BusyError
+from cloudvip.base.state import BusyError
 from cloudvip.core.budget import MoveBudget
 from cloudvip.core.mover import Mover
 from cloudvip.engines.engine import Engine
 from cloudvip.engines.exchange import HealthExchange, HealthMessage
-from cloudvip.engines.move import PlannedMove, delivered_to, move, steering_to
+from cloudvip.engines.move import PlannedMove, delivered_to, locked_for_move, move, steering_to
 from cloudvip.engines.steering import MoveError, Steering
 from cloudvip.policy.decision import MoveDecision
 from cloudvip.policy.examiner import ANSWER_TIMEOUT, new_token
@@ -57,9 +57,9 @@ class Attempt:
         for group, decision in list(self.due.items()):
             with self._refusable(group):
                 self._steering(group)
-                # Raises if the cloud API is unreachable: this node could then not take the group back after a failure.
-                delivered_to(self._mover, self._config, group)
                 if decision.kind != RECOVERY:
+                    # Raises if the API is unreachable: this node could then not take the group back after a failure.
+                    delivered_to(self._mover, self._config, group)
                     self.spent[group] = MoveBudget(self._mover).spend(group, self._config.node).key
         yield from self._await(_CONFIRMATION, "confirmed the move", self._has_confirmed)
         thread = crash.start_thread(self._move) if self.due else None
@@ -68,7 +68,7 @@ class Attempt:
 
     def _is_ready(self, group: str, peer: HealthMessage) -> bool:
         is_behind = self.due[group].kind == FAILBACK and peer.fitness[group].has(BEHIND)
-        # A recovery must not wait for an API that may be down. Its targets run doctor's local checks by themselves.
+        # A recovery must not wait for an API that may be down. Its targets make a takeover check by themselves.
         return self.due[group].kind == RECOVERY or (self._token in (peer.answered or ()) and not is_behind)
 
     def _has_confirmed(self, group: str, peer: HealthMessage) -> bool:
@@ -100,16 +100,17 @@ class Attempt:
         return steering
 
     def _move(self) -> None:
-        state, steerings = self._mover.state, {}
+        steerings = {}
         with contextlib.ExitStack() as stack:
             for group, decision in list(self.due.items()):
                 with self._refusable(group):
-                    stack.enter_context(state.lock(MOVING + group))
+                    stack.enter_context(locked_for_move(self._mover, group, decision.reason))
                     steerings[group] = self._steering(group)
-                    stack.callback(state.remove, HANDING_OVER + group)
-                    state.write(HANDING_OVER + group, {"reason": decision.reason})
+                    if decision.is_try:
+                        self._mover.record(group).change(offered_at=self._mover.clock.monotonic())
             with self._refusable(*steerings):
-                move(self._mover, self._config, steerings, self._ended)
+                recoveries = [group for group in steerings if self.due[group].kind == RECOVERY]
+                move(self._mover, self._config, steerings, self._ended, recoveries=recoveries)
 
     def _ended(self, ended: PlannedMove) -> None:
         if ended.failure:

@@ -1,27 +1,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Decide from the nodes' fitness whether a group leaves its live holder. No input or output.
+"""Decide whether the health service moves a group off its live holder now. No input or output.
 
-The engine recovers from a dead holder and from a failed check or service without this module. So do the claim and the
-monitor from a VIP that has just failed, by the same rule as here: see base/failover.py.
+base/comparison.py says whether a peer would serve more. This module adds the limits of a planned move, and failback.
+The engine recovers from a dead holder and from a failed check or service without it.
 """
 
-from typing import AbstractSet, List, Mapping, NamedTuple, Optional, Sequence
+from typing import Mapping, NamedTuple, Optional, Sequence
 
 from cloudvip.base.clock import duration
-from cloudvip.base.failover import successors
-from cloudvip.base.fitness import (
-    BEHIND,
-    FAILED,
-    INCOMPLETE,
-    LAST_CHOICE,
-    NO_TARGET,
-    NOT_READY,
-    PENDING,
-    UNABLE,
-    UNCERTAIN,
-    UNPROVEN,
-    Fitness,
-)
+from cloudvip.base.comparison import Comparison, Situation, compare, shortfall
+from cloudvip.base.fitness import BEHIND, NOT_READY, STALE, Fitness
 from cloudvip.base.move_kinds import FAILBACK, GIVING_WAY, RECOVERY
 from cloudvip.core.budget import MAX_FAILBACKS, MAX_MOVES
 
@@ -35,18 +23,16 @@ _PAUSE = 30
 _TOO_OFTEN = f"the group has moved or tried to move too often (at most {MAX_MOVES} times an hour)"
 
 
-class Situation(NamedTuple):
-    """The facts about one group, as its holder sees them. All times are in seconds.
+class Limits(NamedTuple):
+    """What may delay or forbid a planned move of one group from the node `holder`. All times are in seconds.
 
-    peers: the fitness of the peers that report one. steady: for how long each node's fitness has been unchanged.
-    moves: the ages of the moves in the budget. since_attempt: the time since the holder's last attempt failed.
-    since_run: the time since a playbook run, 0 during one. preferred: the node to fail back to after `delay`, if any.
-    pinned: why a person wants the group to stay. addresses: see Claim.servable().
+    steady: for how long each node's fitness has been unchanged. moves: the ages of the moves in the budget.
+    since_attempt: the time since the holder's last attempt failed. since_run: since a playbook run, 0 during one.
+    gives_way: the value of cloudvip_give_way. preferred: the node to fail back to after `delay`, if any.
+    pinned: why a person wants the group to stay.
     """
 
     holder: str
-    own: Fitness
-    peers: Mapping[str, Fitness]
     steady: Mapping[str, float]
     moves: Sequence[float]
     since_attempt: float
@@ -55,11 +41,13 @@ class Situation(NamedTuple):
     preferred: str
     delay: int
     pinned: str
-    addresses: AbstractSet[str] = frozenset()
 
     @property
     def grace(self) -> int:
         return _GRACE if self.since_run else _RUN_GRACE
+
+    def is_steady(self, node: str) -> bool:
+        return self.steady[node] >= self.grace
 
 
 class MoveDecision(NamedTuple):
@@ -67,6 +55,7 @@ class MoveDecision(NamedTuple):
 
     kind: the kind of move that was considered; empty if the group is where it belongs.
     wait: the seconds until the move, if only time has to pass. is_stuck: a person should be notified.
+    is_try: the group should come back if the target turns out to serve less.
     """
 
     kind: str = ""
@@ -74,31 +63,19 @@ class MoveDecision(NamedTuple):
     targets: Sequence[str] = ()
     wait: Optional[float] = None
     is_stuck: bool = False
+    is_try: bool = False
 
 
-def decide(situation: Situation) -> MoveDecision:
-    """Return whether the group moves now, and why. Of several reasons to stay, return the most important one."""
-    decisions = [each for each in (_recover(situation), _give_way(situation), _fail_back(situation)) if each.kind]
-    return min(decisions, key=lambda each: not each.targets, default=MoveDecision())
+def decide(situation: Situation, limits: Limits) -> MoveDecision:
+    """Return whether the group moves now, and why. A reason of the comparison precedes one of the failback."""
+    for_gain = _move_for_gain(situation, limits)
+    failback = _fail_back(situation, limits)
+    return for_gain if for_gain.targets or (for_gain.kind and not failback.targets) else failback
 
 
 def accepts(target: Fitness, holder: Fitness) -> bool:
-    """Return whether a planned move loses nothing. A defect that the holder has too makes nothing worse."""
-    return not target.has(*NOT_READY) and target.defects() <= holder.defects()
-
-
-def is_last_choice(standby: Fitness, holder: Fitness, was_last_choice: bool, peers: Sequence[Fitness] = ()) -> bool:
-    """Return whether the engine should elect a standby only if no other is left. A timed-out probe changes nothing."""
-    if holder.has(INCOMPLETE):
-        # Any node that knows all VIPs comes first, or two stale nodes would hand the group to each other.
-        return standby.has(*UNABLE)
-    if standby.is_healthier_than(holder) and not any(peer.is_healthier_than(standby) for peer in peers):
-        # The holder wants to give the group to such a node, whatever its flaws, and keepalived takes no target.
-        return False
-    # If all of several peers are flawed too, an old failure must not keep this node from getting its turn.
-    if standby.has(UNPROVEN) and (len(peers) <= 1 or not all(peer.has(UNPROVEN, *LAST_CHOICE) for peer in peers)):
-        return True
-    return standby.has(*LAST_CHOICE) or (was_last_choice and standby.has(UNCERTAIN))
+    """Return whether a person's move loses nothing. A defect that the holder has too makes nothing worse."""
+    return not target.has(*NOT_READY) and not shortfall(target, holder)
 
 
 def failback_reason(node: str, delay: int) -> str:
@@ -106,72 +83,53 @@ def failback_reason(node: str, delay: int) -> str:
     return f"failback: {node} has been healthy for {duration(delay)}"
 
 
-def _recover(situation: Situation) -> MoveDecision:
-    """Hand over a group with a VIP that nobody serves. A recovery has neither a budget nor an off switch."""
-    own, peers = situation.own, situation.peers
-    if own.has(INCOMPLETE):
-        able = [node for node, peer in peers.items() if peer.defects() <= own.defects() and not peer.has(FAILED)]
-        return _to_fittest(situation, RECOVERY, able, ())
-    if not own.has(PENDING):
+def _move_for_gain(situation: Situation, limits: Limits) -> MoveDecision:
+    holder = situation.holder
+    if not (holder.defects or holder.has(STALE)):
         return MoveDecision()
-    targets = successors(own, peers, situation.addresses)
-    if targets:
-        return _when_steady(situation, RECOVERY, targets, ())
-    return _to_none(situation, RECOVERY, [node for node in peers if peers[node].serves_more_than(own)])
+    comparison = compare(situation)
+    kind = _kind_of(holder, comparison)
+    if not comparison.targets:
+        needs_repair = any(objection.needs_repair for objection in comparison.objections.values())
+        return MoveDecision(kind, comparison.reason, is_stuck=needs_repair and limits.is_steady(limits.holder))
+
+    targets = [node for node in comparison.targets if limits.is_steady(node)]
+    # A recovery has neither a budget nor an off switch.
+    moves = limits.moves if comparison.is_voluntary else ()
+    has_paused = min([limits.since_attempt, *moves]) >= _PAUSE
+    if not (targets and limits.is_steady(limits.holder) and has_paused):
+        return MoveDecision(kind, f"it is about to move: {comparison.reason}")
+    if comparison.is_voluntary and not limits.gives_way:
+        return MoveDecision(kind, f"{comparison.reason}, but cloudvip_give_way is false", is_stuck=True)
+    if len(moves) >= MAX_MOVES:
+        return MoveDecision(kind, f"{comparison.reason}, but {_TOO_OFTEN}", is_stuck=True)
+    reason = "; ".join(filter(None, (holder.reason, comparison.reason)))
+    return MoveDecision(kind, reason, targets, is_try=not (situation.serves_nothing or comparison.is_return))
 
 
-def _give_way(situation: Situation) -> MoveDecision:
-    healthier = [node for node, peer in situation.peers.items() if peer.serves_more_than(situation.own)]
-    decision = _to_fittest(situation, GIVING_WAY, healthier, situation.moves)
-    if decision.targets and not situation.gives_way:
-        return MoveDecision(GIVING_WAY, "cloudvip_give_way is false", is_stuck=True)
-    if decision.targets and len(situation.moves) >= MAX_MOVES:
-        return MoveDecision(GIVING_WAY, _TOO_OFTEN, is_stuck=True)
-    return decision if situation.own.defects() and not situation.own.has(PENDING) else MoveDecision()
+def _kind_of(holder: Fitness, comparison: Comparison) -> str:
+    if comparison.targets:
+        return GIVING_WAY if comparison.is_voluntary else RECOVERY
+    return RECOVERY if any(loss.is_total for loss in holder.defects) else GIVING_WAY
 
 
-def _to_fittest(situation: Situation, kind: str, nodes: List[str], moves: Sequence[float]) -> MoveDecision:
-    peers = situation.peers
-    fit = [node for node in nodes if not (_is_unfit(situation, node) or peers[node].has(*NO_TARGET))]
-    fit.sort(key=lambda node: (len(peers[node].defects()), len(peers[node].flaws), node))
-    return _when_steady(situation, kind, fit, moves) if fit else _to_none(situation, kind, nodes)
-
-
-def _is_unfit(situation: Situation, node: str) -> bool:
-    peer, own = situation.peers[node], situation.own
-    return peer.has(*UNABLE) or (peer.loses_service(own) and not own.has(INCOMPLETE))
-
-
-def _to_none(situation: Situation, kind: str, rejected: List[str]) -> MoveDecision:
-    if not rejected or situation.steady[situation.holder] < situation.grace:
-        return MoveDecision(kind, f"no other node has been fitter for {situation.grace} s")
-    reasons = (f"{node} would not take over: {situation.peers[node].reason}" for node in rejected)
-    return MoveDecision(kind, ". ".join(reasons), is_stuck=any(_is_unfit(situation, node) for node in rejected))
-
-
-def _when_steady(situation: Situation, kind: str, nodes: List[str], moves: Sequence[float]) -> MoveDecision:
-    if situation.steady[situation.holder] < situation.grace:
-        return _to_none(situation, kind, [])
-    targets = [node for node in nodes if situation.steady[node] >= situation.grace]
-    if not targets or min([situation.since_attempt, *moves]) < _PAUSE:
-        return MoveDecision(kind, "it is about to move to a fitter node")
-    return MoveDecision(kind, situation.own.reason, targets)
-
-
-def _fail_back(situation: Situation) -> MoveDecision:
-    node, delay = situation.preferred, situation.delay
-    if node in ("", situation.holder):
+def _fail_back(situation: Situation, limits: Limits) -> MoveDecision:
+    node = limits.preferred
+    if node in ("", limits.holder):
         return MoveDecision()
-    if situation.pinned or node not in situation.peers:
-        return MoveDecision(FAILBACK, situation.pinned or f"{node} does not report its health")
+    if limits.pinned:
+        return MoveDecision(FAILBACK, limits.pinned)
+    if node not in situation.peers:
+        return MoveDecision(FAILBACK, f"{node} does not report its health")
     if set(situation.peers[node].flaws) - {BEHIND}:
         return MoveDecision(FAILBACK, f"{node} is not ready: {situation.peers[node].reason}")
-    if len(situation.moves) >= MAX_FAILBACKS:
+    if len(limits.moves) >= MAX_FAILBACKS:
         return MoveDecision(FAILBACK, _TOO_OFTEN, is_stuck=True)
-    if not situation.since_run:
+    if not limits.since_run:
         return MoveDecision(FAILBACK, "a playbook is running")
+    until_healthy = limits.delay - min(limits.steady[node], limits.since_attempt)
     # A run only postpones the failback. If it restarted the delay, scheduled runs could prevent it for ever.
-    after_run = min(delay, _RUN_GRACE) - situation.since_run
-    pause = _PAUSE - min([situation.since_attempt, *situation.moves])
-    wait = max(0, delay - min(situation.steady[node], situation.since_attempt), after_run, pause)
-    return MoveDecision(FAILBACK, failback_reason(node, delay), () if wait else (node,), wait)
+    until_after_run = min(limits.delay, _RUN_GRACE) - limits.since_run
+    until_after_pause = _PAUSE - min([limits.since_attempt, *limits.moves])
+    wait = max(0, until_healthy, until_after_run, until_after_pause)
+    return MoveDecision(FAILBACK, failback_reason(node, limits.delay), () if wait else (node,), wait)

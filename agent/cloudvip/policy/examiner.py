@@ -38,11 +38,15 @@ def write_verdict(mover: Mover, run: str, is_local: bool) -> None:
 
 
 class Examiner:
-    """Starts one run of doctor at a time. verdict: its failures, while they count. answered: see HealthMessage."""
+    """Starts one run of doctor at a time.
+
+    verdict: its failures, while they count. has_verdict: a run has ended, and counts. answered: see HealthMessage.
+    """
 
     def __init__(self, mover: Mover) -> None:
         self._mover = mover
         self.verdict: List[VerdictReason] = []
+        self.has_verdict = False
         self.answered: List[str] = []
         # The tokens that wait for the next run, and those that the current run answers.
         self._waiting: Set[str] = set()
@@ -73,8 +77,8 @@ class Examiner:
             self._validity = Deadline(self._mover.clock, _VALID)
             self._start()
         elif not (self.is_asked or awaits_group):
-            self.verdict = []
-        elif self._pause.remaining() > 0:
+            self.verdict, self.has_verdict = [], False
+        elif self.has_verdict and self._pause.remaining() > 0:
             return
         elif self.is_asked and self.verdict:
             # The failure may be the cloud's, so only a full run can show that it has ended.
@@ -100,4 +104,5 @@ class Examiner:
 
     def _finish(self, verdict: List[VerdictReason]) -> None:
         self.verdict, self.answered = verdict, [*self.answered, *self._answering][-_ANSWERS:]
+        self.has_verdict = True
         self._run, self._answering, self._pause = "", set(), Deadline(self._mover.clock, _PAUSE)

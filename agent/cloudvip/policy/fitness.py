@@ -2,7 +2,7 @@
 """Derive this node's fitness for each group from doctor's findings, maintenance, staleness and recent failures."""
 
 import math
-from typing import Dict, FrozenSet, Mapping, NamedTuple, Optional, Sequence, Set
+from typing import Dict, FrozenSet, List, NamedTuple, Optional, Sequence
 
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config
@@ -12,7 +12,9 @@ from cloudvip.base.fitness import (
     DEGRADED,
     FAILED,
     FLAPPING,
-    PENDING,
+    NO_FORWARDING,
+    NOT_CONFIGURED,
+    REFUSED_BEFORE,
     SERVICE_FAILS,
     STALE,
     SUSPECT,
@@ -21,13 +23,17 @@ from cloudvip.base.fitness import (
     UNPROVEN,
     UNSYNCED,
     Fitness,
+    Loss,
+    losses_of,
 )
 from cloudvip.base.model import Group
 from cloudvip.base.netdev import Interface, link_faults
 from cloudvip.core.budget import HOUR
 from cloudvip.core.failures import CLAIM, PACE, SERVICE
+from cloudvip.core.losses import has_expired_failure, total_losses
 from cloudvip.core.maintenance import LEAVE_COMMAND
 from cloudvip.core.mover import Mover
+from cloudvip.core.turns import TURN
 from cloudvip.engines.engine import MAINTENANCE, Engine
 from cloudvip.engines.peers import peers
 from cloudvip.report.connections import connections
@@ -47,17 +53,18 @@ _MAX_TEXT = 640
 _LAST_CHOICE_SECONDS = 600
 # The number of failures within an hour that keeps a node from preempting.
 _FAILURES_UNTIL_NO_PREEMPTION = 3
+# With more closed ports than this, a fitness names only their VIPs, which take less room in a packet.
+_MOST_PORTS = 16
 
 
 class Probe(NamedTuple):
-    """The failures of doctor's quick steps, and the addresses of the VIPs that they keep this node from serving.
+    """The failures of doctor's quick steps, and what they cost the VIPs' clients.
 
-    closed_ports: see ExaminedNode. without_link: the further addresses whose links are down.
+    partial_losses: closed ports and lost routing. without_link: kept apart, because the links are read more often.
     """
 
-    reasons: Sequence[VerdictReason]
-    unserved: Set[str]
-    closed_ports: Mapping[str, Set[str]] = {}
+    reasons: Sequence[VerdictReason] = ()
+    partial_losses: FrozenSet[Loss] = frozenset()
     without_link: FrozenSet[str] = frozenset()
 
 
@@ -68,10 +75,12 @@ def probe(mover: Mover, config: Config) -> Probe:
     reasons = NodeVerdict([finding for step in SERVING for finding in step(node)]).objections()
     # If the interfaces could not be read, the later findings wrongly report them as missing.
     if not node.interfaces:
-        return Probe(reasons[:1], set())
-    # A lost link is kept apart, because it is read more often.
+        return Probe(reasons[:1])
     lost = without_link(config, node.interfaces)
-    return Probe(reasons, node.unserved - lost, node.closed_ports, lost)
+    ports = frozenset(node.closed_ports)
+    if len(ports) > _MOST_PORTS:
+        ports = losses_of((loss.address for loss in ports), "ports")
+    return Probe(reasons, losses_of(node.unserved - lost, NO_FORWARDING) | ports, lost)
 
 
 def without_link(config: Config, interfaces: Optional[Sequence[Interface]]) -> FrozenSet[str]:
@@ -83,56 +92,79 @@ def fitness_of(
     mover: Mover, config: Config, engine: Engine, probed: Probe, verdict: Sequence[VerdictReason] = ()
 ) -> Dict[str, Fitness]:
     """Return this node's fitness by group. verdict: the failures of a recent run of doctor. Raises OSError."""
-    period, missed, sync = mover.maintenance.in_force(), missed_change(mover, config), connections(mover, config)
-    reasons = [VerdictReason(f"this node is {period}", LEAVE_COMMAND, kind=MAINTENANCE)] if period else []
-    if missed:
-        reasons.append(VerdictReason(f"{OUT_OF_DATE}: {missed}", "run site.yml", kind=OUT_OF_DATE))
-    # The verdict is older than the other sources, so skip the failures that they would report too.
-    reasons += [*probed.reasons, *(r for r in verdict if r.kind not in (UNSERVED, NOT_FORWARDING, OUT_OF_DATE))]
+    reasons = _reasons(mover, config, probed, verdict)
+    sync = connections(mover, config)
     found = {}
     for name, group in config.groups.items():
         fitness = _summary([reason for reason in reasons if reason.concerns(name)])
         if sync and sync["problem"] and name in config.routed:
             text = f"it would lose the connections: {sync['problem']} (see cloudvip doctor there)"
             fitness = fitness.with_flaw(BEHIND if sync["running"] else UNSYNCED, text)
-        failures = mover.failures(name)
-        if failures.within(PACE):
-            fitness = fitness.with_flaw(FAILED, "the group has just failed there")
-        record, services = mover.record(name).read(), failed_services(mover, config, name)
-        if services:
-            text = f"{services[0]} has failed there (repair it; then move the group there, or cloudvip reset-damping)"
-            fitness = fitness.with_flaw(UNPROVEN).with_flaw(SERVICE_FAILS, text)
-        elif record.problem and not record.is_transient:
-            fitness = fitness.with_flaw(UNPROVEN, "its last attempt to serve has failed (see cloudvip doctor there)")
-        # A third node must get its turn even if a service takes minutes to fail. Only the priority limits preemption.
-        recent = failures.within(_LAST_CHOICE_SECONDS)
-        has_had_turn = (SERVICE in recent or (CLAIM in recent and fitness.has(UNPROVEN))) and len(peers(config)) > 1
-        if has_had_turn or (len(failures.within(HOUR)) >= _FAILURES_UNTIL_NO_PREEMPTION and engine.preempts()):
-            fitness = fitness.with_flaw(SUSPECT, "the group has recently failed there (cloudvip reset-damping)")
-        if failures.flapping():
-            fitness = fitness.with_flaw(FLAPPING, "the group is flapping there")
-        fitness = fitness._replace(closed_ports=tuple(sorted(probed.closed_ports.get(name, ()))))
-        found[name] = with_vips(fitness, mover, group, probed)
+        fitness = _with_failures(fitness, mover, config, engine, name)
+        found[name] = with_losses(fitness, mover, group, probed)
     return found
 
 
-def with_vips(fitness: Fitness, mover: Mover, group: Group, probed: Probe) -> Fitness:
-    """Return a fitness with the VIPs that this node cannot serve."""
-    held, record = mover.state.held(group.name), mover.record(group.name).read()
+def _reasons(mover: Mover, config: Config, probed: Probe, verdict: Sequence[VerdictReason]) -> List[VerdictReason]:
+    """Return all reasons why this node would not take over, or would not serve everything."""
+    reasons = []
+    period = mover.maintenance.in_force()
+    if period:
+        reasons.append(VerdictReason(f"this node is {period}", LEAVE_COMMAND, kind=MAINTENANCE))
+    missed = missed_change(mover, config)
+    if missed:
+        reasons.append(VerdictReason(f"{OUT_OF_DATE}: {missed}", "run site.yml", kind=OUT_OF_DATE))
+    # The verdict is older than the other sources, so skip the failures that they would report too.
+    further = (reason for reason in verdict if reason.kind not in (UNSERVED, NOT_FORWARDING, OUT_OF_DATE))
+    return [*reasons, *probed.reasons, *further]
+
+
+def _with_failures(fitness: Fitness, mover: Mover, config: Config, engine: Engine, group: str) -> Fitness:
+    """Return a fitness with the flaws that follow from the group's earlier failures on this node."""
+    failures = mover.failures(group)
+    if failures.within(PACE):
+        fitness = fitness.with_flaw(FAILED, "the group has just failed there")
+
+    record = mover.record(group).read()
+    services = failed_services(mover, config, group)
+    if services:
+        text = f"{services[0]} has failed there (repair it; then move the group there, or cloudvip reset-damping)"
+        fitness = fitness.with_flaw(UNPROVEN).with_flaw(SERVICE_FAILS, text)
+    elif record.problem and not record.is_transient:
+        fitness = fitness.with_flaw(UNPROVEN, "its last attempt to serve has failed (see cloudvip doctor there)")
+    if not mover.state.has_claim(group) and has_expired_failure(record, mover.clock.monotonic()):
+        fitness = fitness.with_flaw(REFUSED_BEFORE)
+
+    recent = failures.within(_LAST_CHOICE_SECONDS)
+    has_had_turn = SERVICE in recent or (CLAIM in recent and fitness.has(UNPROVEN))
+    # A third node must get its turn even if a service takes minutes to fail.
+    blocks_third_node = has_had_turn and len(peers(config)) > 1
+    # Only the priority limits keepalived's preemption.
+    would_preempt = len(failures.within(HOUR)) >= _FAILURES_UNTIL_NO_PREEMPTION and engine.preempts()
+    if blocks_third_node or would_preempt:
+        fitness = fitness.with_flaw(SUSPECT, "the group has recently failed there (cloudvip reset-damping)")
+    if failures.flapping():
+        fitness = fitness.with_flaw(FLAPPING, "the group is flapping there")
+    return fitness
+
+
+def with_losses(fitness: Fitness, mover: Mover, group: Group, probed: Probe) -> Fitness:
+    """Return a fitness with the present losses of the group's VIPs, and with this node's last turn or try."""
+    record = mover.record(group.name).read()
+    now = mover.clock.monotonic()
     addresses = {vip.address for vip in group.vips}
-    addresses -= {address for address, each in held.pending.items() if each.is_gone} if held else set()
-    failed = record.unserved(held, probed.without_link) & addresses
-    if failed and not fitness.has(DEGRADED):
-        fitness = fitness.with_flaw(DEGRADED, f"it cannot serve {min(failed)} (see cloudvip doctor there)")
-    if held and failed.intersection(held.failed()):
-        fitness = fitness.with_flaw(PENDING)
-    unserved = failed | (probed.unserved & addresses)
-    return fitness._replace(
-        unserved=tuple(sorted(unserved)),
-        failed=tuple(sorted(failed)),
-        without_link=tuple(sorted(probed.without_link & addresses)),
+    present = total_losses(mover.state.held(group.name), record, probed.without_link, now) | probed.partial_losses
+    missed = losses_of(fitness.addresses(NOT_CONFIGURED), NOT_CONFIGURED)
+    fitness = fitness._replace(
+        losses=missed.union(loss for loss in present if loss.address in addresses),
         last_turn=record.last_turn,
+        has_just_left=now - record.offered_at < TURN and not mover.state.has_claim(group.name),
     )
+    if fitness.defects and not fitness.has(DEGRADED):
+        return fitness.with_flaw(
+            DEGRADED, f"it cannot serve {min(fitness.defects).address} (see cloudvip doctor there)"
+        )
+    return fitness
 
 
 def _summary(reasons: Sequence[VerdictReason]) -> Fitness:

@@ -8,14 +8,28 @@ from typing import Any, Dict, Mapping, NoReturn, Optional, Set
 
 from cloudvip.base import systemd
 from cloudvip.base.clock import Clock, Deadline
+from cloudvip.base.comparison import Situation, compare
 from cloudvip.base.config import Config, ConfigError
-from cloudvip.base.failover import SILENT, successors
-from cloudvip.base.fitness import FLAPPING, INCOMPLETE, LAST_CHOICE_IN_MOVE, PENDING, UNCERTAIN, UNFIT, Fitness
+from cloudvip.base.fitness import (
+    CLAIM_FAILED,
+    FLAPPING,
+    NO_LINK,
+    NOT_CONFIGURED,
+    OLDER,
+    REFUSED_BEFORE,
+    STALE,
+    UNCERTAIN,
+    UNCHECKED,
+    UNFIT,
+    Fitness,
+    losses_of,
+)
 from cloudvip.base.generation import generation_of
 from cloudvip.base.interfaces import InterfaceConfigurator, as_command, vip_interfaces
 from cloudvip.base.mtu import Mtus
 from cloudvip.base.netdev import NetdevError
 from cloudvip.base.netlink import WITH_IPV6, NetlinkWatcher
+from cloudvip.base.process import ProcessError
 from cloudvip.base.state import HANDING_OVER, HINTS, MOVING
 from cloudvip.core.budget import MoveBudget
 from cloudvip.core.mover import Mover
@@ -23,17 +37,20 @@ from cloudvip.core.pins import Pin, merge_pins
 from cloudvip.core.router.settings import routing_of
 from cloudvip.core.services import starting_groups
 from cloudvip.engines.engine import Engine
-from cloudvip.engines.exchange import HealthExchange, HealthMessage
+from cloudvip.engines.exchange import TAKEOVER_CHECK, HealthExchange, HealthMessage
 from cloudvip.engines.peers import peers
 from cloudvip.engines.registry import active_engine
 from cloudvip.engines.steering import MoveError
-from cloudvip.policy.decision import failback_reason, is_last_choice
+from cloudvip.policy.decision import failback_reason
+from cloudvip.policy.deliveries import with_deliveries
 from cloudvip.policy.examiner import Examiner
-from cloudvip.policy.fitness import Probe, fitness_of, probe, with_vips, without_link
+from cloudvip.policy.failed_claims import forget_needless_failures
+from cloudvip.policy.fitness import Probe, fitness_of, probe, with_losses, without_link
+from cloudvip.policy.last_choice import Election, is_last_choice
 from cloudvip.policy.outdated import GenerationCheck, addresses_of
 from cloudvip.policy.placement import Placement
 from cloudvip.policy.source_check_watch import SourceCheckWatch
-from cloudvip.policy.turns import TurnReview
+from cloudvip.policy.takeover_check import TakeoverCheck
 from cloudvip.policy.upkeep import Upkeep
 from cloudvip.report.doctor.generation import missed_change
 
@@ -68,13 +85,17 @@ class HealthLoop:
     def __init__(self, mover: Mover, config: Config, engine: Engine, exchange: HealthExchange) -> None:
         self._mover, self._config, self._engine, self._exchange = mover, config, engine, exchange
         self._message = HealthMessage(revision_of(config), {}, (), generation_of(config), addresses_of(config))
-        self._probed, self._probed_at = Probe((), set()), -_PROBE_EVERY
+        self._probed = Probe()
+        self._probed_at = -_PROBE_EVERY
         self._last_choice: Set[str] = set()
         self._preferring = [group for group, node in config.preferred_nodes.items() if node == config.node]
+        # The VIPs of the held groups whose failure has made this node request a takeover check.
+        self._reported_failures: Set[str] = set()
         self._generation_check = GenerationCheck(mover, config, exchange)
-        self._turn_review = TurnReview(mover, config)
         self._source_check_watch = SourceCheckWatch(mover, config)
-        self._examiner, self._placement = Examiner(mover), Placement(mover, config, engine, exchange)
+        self._takeover_check = TakeoverCheck(mover, config, engine, self._wake)
+        self._examiner = Examiner(mover)
+        self._placement = Placement(mover, config, engine, exchange)
         exchange.renew = self._renewed
         for group in config.groups:
             # Reading a record that has no file yet costs a search on the disk.
@@ -85,55 +106,111 @@ class HealthLoop:
 
         has_changed: a netlink event has arrived since the last round. Raises ConfigError and OSError.
         """
-        mover, examiner = self._mover, self._examiner
-        budget = MoveBudget(mover)
+        mover = self._mover
+        if self._exchange.interrupt:
+            self._exchange.interrupt.is_woken = False
+        requests = self._exchange.requests()
         others = self._exchange.cached()
+
         self._generation_check.step(others)
-        self._turn_review.step(self._message, others)
-        has_changed |= self._source_check_watch.step(others)
+        forget_needless_failures(mover, self._config, self._message, others)
+        budget = MoveBudget(mover)
         budget.merge(move for health in others.values() for move in health.moves)
         pins = merge_pins(mover, self._config.node, (health.pins for health in others.values()))
-        away = {group for health in others.values() for group in health.held if not pins.get(group, Pin()).node}
-        holders = {g: h.fitness.get(g, Fitness()) for h in (self._message, *others.values()) for g in h.held}
-        was_busy = examiner.is_busy
-        is_wanted = any(self._is_wanted(group, holder) for group, holder in holders.items())
-        examiner.step(self._exchange.requests(), awaits_group=is_wanted or not away.isdisjoint(self._preferring))
-        # Not every change causes a netlink event, so probe more often while a move may depend on the result.
-        interval = 2 * _ROUND if any(holder.defects() for holder in holders.values()) else _PROBE_EVERY
-        if has_changed or (was_busy and not examiner.is_busy) or mover.clock.monotonic() >= self._probed_at + interval:
+
+        has_changed |= self._source_check_watch.step(others)
+        has_changed |= self._examine(requests, others, pins)
+        if has_changed or mover.clock.monotonic() >= self._probed_at + self._probe_interval(others):
             self._probe()
+
         own = self._refreshed(others)._replace(
-            answered=examiner.answered,
+            answered=self._examiner.answered,
             routers=self._exchange.routers(),
             holders={g: at for at, node in peers(self._config).items() if node in others for g in others[node].held},
             in_run=is_playbook_running(mover.clock),
             pins=pins,
         )
         self._message = own._replace(failing_back=self._placement.step(own, others), moves=budget.moves())
-        self._publish(holders, others, _SHORT_ROUND if examiner.is_busy else _ROUND)
+        is_awaited = self._examiner.is_busy or self._awaits_doctor()
+        self._publish(others, _SHORT_ROUND if is_awaited else _ROUND)
 
-    def _publish(self, holders: Mapping[str, Fitness], others: Mapping[str, HealthMessage], seconds: float) -> None:
+    def _wake(self) -> None:
+        """Have the next round begin now. Any thread may call this."""
+        if self._exchange.interrupt:
+            self._exchange.interrupt.wake()
+
+    def _examine(self, requests: Set[str], others: Mapping[str, HealthMessage], pins: Mapping[str, Pin]) -> bool:
+        """Go on with the takeover check and the runs of doctor. Return whether a peer now needs a fresh probe."""
+        check, examiner = self._takeover_check, self._examiner
+        for_doctor = {token for token in requests if not token.startswith(TAKEOVER_CHECK)}
+        is_wanted = any(self._is_wanted(group, holder) for holder in others.values() for group in holder.held)
+        has_begun = check.step(is_requested=requests != for_doctor, is_wanted=is_wanted)
+
+        unpinned = {group for health in others.values() for group in health.held if not pins.get(group, Pin()).node}
+        awaits_failback = not unpinned.isdisjoint(self._preferring)
+        was_busy = examiner.is_busy
+        examiner.step(for_doctor, awaits_group=awaits_failback or check.needs_doctor)
+        return has_begun or (was_busy and not examiner.is_busy)
+
+    def _awaits_doctor(self) -> bool:
+        return self._takeover_check.waits_for_doctor and not self._examiner.has_verdict
+
+    def _is_wanted(self, group: str, holder: HealthMessage) -> bool:
+        """Return whether a holder would hand its group to this node in a recovery, unless a check here objects."""
+        if group in self._message.held or group not in self._message.fitness:
+            return False
+        own = self._message.fitness_for(group, holder.generation)
+        lasting_flaws = tuple(flaw for flaw in own.flaws if flaw in (OLDER, STALE, REFUSED_BEFORE))
+        unchecked = own._replace(flaws=lasting_flaws, check=UNCHECKED)
+        comparison = compare(Situation(self._vips(group), holder.fitness.get(group, Fitness()), {"": unchecked}))
+        return bool(comparison.targets) and not comparison.is_voluntary
+
+    def _vips(self, group: str) -> Set[str]:
+        return {vip.address for vip in self._config.groups[group].vips}
+
+    def _probe_interval(self, others: Mapping[str, HealthMessage]) -> float:
+        """Not every change causes a netlink event, so probe more often while a move may depend on the result."""
+        nodes = self._message, *others.values()
+        has_defect = any(each.fitness.get(group, Fitness()).defects for each in nodes for group in each.held)
+        return 2 * _ROUND if has_defect or self._takeover_check.is_running else _PROBE_EVERY
+
+    def _publish(self, others: Mapping[str, HealthMessage], seconds: float) -> None:
         """Publish this node's health for `seconds`, and again as soon as a link or an address changes.
 
         A holder that has lost a link reads the peers' health at once, and must learn whether they have lost it too.
         """
         pause = Deadline(self._mover.clock, seconds)
+        interrupt = self._exchange.interrupt
         while True:
             own = self._message
             self._mover.state.update(HINTS, {group: self._hints(group, others) for group in own.fitness})
             # A holder is never the last choice: the engine might move its group to a node of unknown health.
-            self._last_choice = {g for g in own.fitness if g not in own.held and self._is_last(g, holders, others)}
+            on_standby = (group for group in own.fitness if group not in own.held)
+            self._last_choice = {group for group in on_standby if is_last_choice(self._election(group, others))}
+            self._request_check_of_new_failures()
             self._exchange.publish(own, self._last_choice, max(0.0, pause.remaining()))
-            if self._exchange.interrupt is None or pause.remaining() <= 0:
+            if interrupt is None or interrupt.is_woken or pause.remaining() <= 0:
                 return
             self._probed = self._probed._replace(without_link=without_link(self._config, self._mover.interfaces()))
             self._message = self._refreshed(others)
 
+    def _request_check_of_new_failures(self) -> None:
+        """Have the standbys begin their takeover checks now, because Pacemaker's monitor may come 5 s later."""
+        own = self._message
+        held = (own.fitness[group] for group in own.held if group in own.fitness)
+        failed = {address for fitness in held for address in fitness.addresses(NO_LINK, CLAIM_FAILED)}
+        if failed - self._reported_failures:
+            # The monitor asks too.
+            with contextlib.suppress(ProcessError):
+                self._exchange.request_takeover_check()
+        self._reported_failures = failed
+
     def _refreshed(self, others: Mapping[str, HealthMessage]) -> HealthMessage:
         """Return the latest message with what this node holds and can serve now."""
-        mover, held = self._mover, self._mover.state.claimed_groups()
+        mover = self._mover
+        held = mover.state.claimed_groups()
         # First, because the fitness depends on the deliveries.
-        return self._turn_review.deliveries(self._message, others)._replace(
+        return with_deliveries(mover, self._config, self._message, others)._replace(
             held=held,
             starting=starting_groups(self._config.file, mover.state, held),
             fitness=self._fitness(others),
@@ -143,14 +220,8 @@ class HealthLoop:
         """Return a message with the present state of the links. This runs in the thread that answers the peers."""
         mover, groups = self._mover, self._config.groups
         probed = self._probed._replace(without_link=without_link(self._config, mover.interfaces()))
-        return message._replace(fitness={g: with_vips(f, mover, groups[g], probed) for g, f in message.fitness.items()})
-
-    def _is_wanted(self, group: str, holder: Fitness) -> bool:
-        """Return whether a holder would hand its group to this node in a recovery, unless doctor objects."""
-        own = self._message.fitness.get(group, holder)
-        return group not in self._message.held and (
-            holder.has(INCOMPLETE) or (holder.has(PENDING) and set(own.failed) < set(holder.failed))
-        )
+        fitness = {name: with_losses(each, mover, groups[name], probed) for name, each in message.fitness.items()}
+        return message._replace(fitness=fitness)
 
     def _probe(self) -> None:
         before, self._probed = self._probed, probe(self._mover, self._config)
@@ -161,48 +232,38 @@ class HealthLoop:
             self._mover.log.info("health: can serve all groups again")
 
     def _fitness(self, others: Mapping[str, HealthMessage]) -> Dict[str, Fitness]:
+        state = self._mover.state
         fitness = fitness_of(self._mover, self._config, self._engine, self._probed, self._examiner.verdict)
-        for group in self._generation_check.incomplete(others):
-            fitness[group] = fitness[group].with_flaw(INCOMPLETE)
-        for group in self._preferring:
+        for group, addresses in self._generation_check.missed_vips(others).items():
+            fitness[group] = fitness[group].with_losses(losses_of(addresses, NOT_CONFIGURED))
+        for group in [group for group in fitness if not state.has_claim(group)]:
+            fitness[group] = self._takeover_check.applied_to(fitness[group], self._awaits_doctor())
             # An administrator's move pins the group only at its end, and no failback may begin before that.
-            if not self._mover.state.has_claim(group) and self._mover.state.is_locked(MOVING + group):
+            if group in self._preferring and state.is_locked(MOVING + group):
                 fitness[group] = fitness[group].with_flaw(UNCERTAIN, "it is still moving the group")
         return fitness
 
-    def _is_last(self, group: str, holders: Mapping[str, Fitness], others: Mapping[str, HealthMessage]) -> bool:
-        fitness = self._message.fitness[group]
-        # An engine that cannot be given a target must not elect a node that a planned move has just rejected.
-        is_rejected = self._examiner.is_asked and not self._engine.chooses_target and fitness.has(*LAST_CHOICE_IN_MOVE)
-        rivals = [health.fitness.get(group, Fitness()) for health in others.values()]
-        # A peer's turn that has only begun may fail at any moment, and the engine then elects the next node at once.
-        settled = [health.fitness.get(group, Fitness()) for health in others.values() if group not in health.starting]
-        holder = holders.get(group, Fitness())
-        if self._is_next(group, holder, others) or (settled and all(map(fitness.is_healthier_than, settled))):
-            return is_rejected
-        return (
-            is_rejected
-            or bool(fitness.last_turn and holder.failed)
-            or is_last_choice(fitness, holder, group in self._last_choice, rivals)
+    def _election(self, group: str, others: Mapping[str, HealthMessage]) -> Election:
+        holder = next((health for health in others.values() if group in health.held), None)
+        generation = (holder or self._message).generation
+        nodes = {**others, self._config.node: self._message}
+        return Election(
+            node=self._config.node,
+            vips=self._vips(group),
+            holder=holder.fitness.get(group, Fitness()) if holder else Fitness(),
+            standbys={
+                name: each.fitness_for(group, generation) for name, each in nodes.items() if group not in each.held
+            },
+            silent=set(peers(self._config).values()).difference(others),
+            has_holder=holder is not None,
+            starting=holder is not None and group in holder.starting,
+            is_in_move=self._examiner.is_asked and not self._engine.chooses_target,
+            was_last_choice=group in self._last_choice,
         )
-
-    def _is_next(self, group: str, holder: Fitness, others: Mapping[str, HealthMessage]) -> bool:
-        """Return whether this node is the first to which a holder with failed VIPs would leave the group."""
-        if not holder.failed:
-            return False
-        own, addresses = self._message.fitness[group], {vip.address for vip in self._config.groups[group].vips}
-        # A silent node may be dead, so it comes first only in every other turn.
-        standbys = {
-            node: SILENT for node in peers(self._config).values() if node not in others and holder.last_turn % 2 == 0
-        }
-        standbys.update(
-            (n, h.fitness_for(group, self._message.generation)) for n, h in others.items() if group not in h.held
-        )
-        return successors(holder, {**standbys, self._config.node: own}, addresses, True)[:1] == [self._config.node]
 
     def _hints(self, group: str, others: Mapping[str, HealthMessage]) -> Dict[str, Any]:
         own, rivals = self._message.fitness[group], [health.fitness.get(group, Fitness()) for health in others.values()]
-        hints: Dict[str, Any] = {"flaws": list(own.flaws), "unserved": list(own.unserved)}
+        hints: Dict[str, Any] = {"flaws": list(own.flaws), "losses": sorted(map(list, own.losses))}
         if all(peer.has(FLAPPING, UNFIT) for peer in rivals):
             hints["flaps_on_peer"] = any(peer.has(FLAPPING) for peer in rivals)
         if group in self._preferring and any(group in health.failing_back for health in others.values()):

@@ -1,13 +1,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Detect that this node has missed a configuration change, and withhold the VIPs that up-to-date peers serve."""
 
-from typing import Iterable, Iterator, List, Mapping, Sequence, Set
+from typing import Dict, Iterable, List, Mapping, Sequence, Set
 
 from cloudvip.base.config import Config
 from cloudvip.base.fitness import UNFIT
-from cloudvip.base.generation import Generation, generation_of
+from cloudvip.base.generation import generation_of
 from cloudvip.core.mover import Mover
-from cloudvip.core.withheld import HEARD_PEER, OUTDATED_PEERS, Addresses
+from cloudvip.core.peer_generations import remember_generations
+from cloudvip.core.withheld import HEARD_PEER, Addresses
 from cloudvip.engines.exchange import HealthExchange, HealthMessage
 from cloudvip.report.doctor.generation import PEER_GENERATION, newest_peer_generation
 
@@ -22,12 +23,12 @@ def addresses_of(config: Config) -> Addresses:
     return found
 
 
-def _is_older(generation: Generation, other: Generation) -> bool:
-    return generation.has_missed(other) and generation.number < other.number
-
-
 def _addresses(peer: HealthMessage, groups: Iterable[str]) -> Set[str]:
     return {address for name in groups for address in (peer.groups or {}).get(name, ())}
+
+
+def _can_serve(peer: HealthMessage) -> bool:
+    return bool(peer.held) or not all(fitness.has(UNFIT) for fitness in peer.fitness.values())
 
 
 class GenerationCheck:
@@ -49,9 +50,8 @@ class GenerationCheck:
         # The health service receives nothing until keepalived runs, and must not erase the result of compare_once().
         if others:
             self._mover.state.update(HEARD_PEER, {"heard": True})
-            older = (name for name, each in others.items() if _is_older(each.generation, self._generation))
-            self._mover.state.update(OUTDATED_PEERS, dict.fromkeys(older, True))
-        newest = self._newest(others)
+            remember_generations(self._mover, {name: each.generation for name, each in others.items()})
+        newest = self._newest(filter(_can_serve, others.values()))
         gone = (
             {name: self._removed_addresses(name, newest) for name in self._addresses}
             if newest
@@ -61,18 +61,20 @@ class GenerationCheck:
         if newest or any(gone.values()):
             self._mover.withheld.renew(gone)
 
-    def incomplete(self, others: Mapping[str, HealthMessage]) -> Iterator[str]:
-        """Yield the groups that this node holds without a VIP that has been added or recreated since."""
-        for peer in (each for each in self._newest(others) if each.generation.vips != self._generation.vips):
-            for name in self._config.groups:
-                claim = self._mover.state.held(name)
-                if claim and _addresses(peer, [name]) - (self._claimed(name) - set(claim.pending)):
-                    yield name
+    def missed_vips(self, others: Mapping[str, HealthMessage]) -> Dict[str, Set[str]]:
+        """Return, for each group that this node holds, the VIPs that a change has added or recreated without it."""
+        peers = [each for each in self._newest(others.values()) if each.generation.vips != self._generation.vips]
+        found = {}
+        for name in self._config.groups:
+            claim = self._mover.state.held(name)
+            if claim and peers:
+                served = self._claimed(name).difference(claim.pending)
+                found[name] = _addresses(peers[0], [name]) - served
+        return found
 
-    def _newest(self, others: Mapping[str, HealthMessage]) -> List[HealthMessage]:
-        """Return the peers with the newest generation that this node has missed, unless they can serve nothing."""
-        able = (e for e in others.values() if e.held or not all(f.has(UNFIT) for f in e.fitness.values()))
-        newer = [each for each in able if _is_older(self._generation, each.generation)]
+    def _newest(self, peers: Iterable[HealthMessage]) -> List[HealthMessage]:
+        """Return those of `peers` with the newest generation that this node has missed."""
+        newer = [each for each in peers if self._generation.is_older_than(each.generation)]
         number = max((each.generation.number for each in newer), default=0)
         return [each for each in newer if each.generation.number == number and each.groups is not None]
 

@@ -4,8 +4,9 @@
 import math
 from typing import Dict, List, Mapping, Optional, Tuple
 
+from cloudvip.base.comparison import Situation
 from cloudvip.base.config import Config
-from cloudvip.base.fitness import BARRED, DEGRADED, INCOMPLETE, NO_TARGET, PENDING, STALE, UNCERTAIN, UNHEALTHY, Fitness
+from cloudvip.base.fitness import BARRED, NO_TARGET, STALE, UNCERTAIN, UNHEALTHY, Fitness
 from cloudvip.base.move_kinds import FAILBACK
 from cloudvip.core.budget import MoveBudget
 from cloudvip.core.events import STAYED, record_event
@@ -14,12 +15,9 @@ from cloudvip.core.pins import Pin
 from cloudvip.engines.engine import Engine
 from cloudvip.engines.exchange import HealthExchange, HealthMessage
 from cloudvip.policy.attempt import Attempt
-from cloudvip.policy.decision import MoveDecision, Situation, decide
+from cloudvip.policy.decision import Limits, MoveDecision, decide
 from cloudvip.policy.disk_users import terminal_sessions
 from cloudvip.report.doctor.staying import BY_HAND, DECISION
-
-# The flaws of a holder that restart its grace period when they begin or end.
-_HOLDER_FLAWS = (DEGRADED, INCOMPLETE, PENDING)
 
 
 class Placement:
@@ -58,50 +56,58 @@ class Placement:
         return [group for group, decision in moving.items() if decision.kind == FAILBACK]
 
     def _decide(self, group: str, own: HealthMessage, others: Mapping[str, HealthMessage], now: float) -> MoveDecision:
-        decision = decide(self._situation(group, own, others, now))
+        peers = {node: self._peer_fitness(group, own, health) for node, health in others.items()}
+        claim = self._mover.state.held(group)
+        situation = Situation({vip.address for vip in claim.vips} if claim else set(), own.fitness[group], peers)
+        decision = decide(situation, self._limits(group, own, self._steady_seconds(group, situation, now), now))
         # A shell delays the unmount, and so the clients. Unlike the other moves, a failback can wait for it.
         sessions = terminal_sessions(self._config, group) if decision.kind == FAILBACK and decision.targets else ""
         return MoveDecision(FAILBACK, sessions) if sessions else decision
 
-    def _situation(self, group: str, own: HealthMessage, others: Mapping[str, HealthMessage], now: float) -> Situation:
-        config, fitness = self._config, own.fitness[group]
-        peers = {node: self._fitness(group, own, health) for node, health in others.items()}
-        # Only a change that matters restarts a node's timer.
-        conditions: List[Tuple[str, object]] = [(config.node, tuple(map(fitness.has, _HOLDER_FLAWS)))]
-        conditions += [(node, (frozenset(f.defects()), f.has(*UNHEALTHY))) for node, f in peers.items()]
-        self._since[group] = {each: self._since[group].get(each, now) for each in conditions}
-        claim = self._mover.state.held(group)
+    def _steady_seconds(self, group: str, situation: Situation, now: float) -> Dict[str, float]:
+        """Return for how long each node's fitness has not changed in a way that matters."""
+        holder = situation.holder
+        has_vip_down = any(loss.is_total for loss in holder.defects)
+        conditions: Dict[str, object] = {self._config.node: (bool(holder.defects), has_vip_down, holder.has(STALE))}
+        for node, peer in situation.peers.items():
+            conditions[node] = peer.losses, peer.has(*UNHEALTHY)
+        before = self._since[group]
+        self._since[group] = {each: before.get(each, now) for each in conditions.items()}
+        return {node: now - since for (node, _condition), since in self._since[group].items()}
+
+    def _limits(self, group: str, own: HealthMessage, steady: Mapping[str, float], now: float) -> Limits:
+        config = self._config
+        # The move that this attempt has put into the budget must not forbid itself.
         spent = self._attempt.spent.get(group) if self._attempt else None
-        pinned = f"{config.node} is in maintenance" if self._mover.maintenance.read() else ""
-        if own.pins.get(group, Pin()).node == config.node:
-            pinned = f"an administrator has moved it to {config.node}; move it back yourself"
-        return Situation(
-            config.node,
-            fitness,
-            peers,
-            steady={node: now - since for (node, _condition), since in self._since[group].items()},
+        return Limits(
+            holder=config.node,
+            steady=steady,
             moves=[move.age for move in MoveBudget(self._mover).recent() if move.group == group and move.key != spent],
             since_attempt=now - self._failed_at.get(group, -math.inf),
             since_run=now - self._run_seen_at,
             gives_way=config.site.get("give_way") is not False,
             preferred=config.preferred_nodes.get(group, ""),
             delay=config.failback_delay,
-            pinned=pinned,
-            addresses=claim.servable() if claim else set(),
+            pinned=self._why_pinned(group, own),
         )
 
-    def _fitness(self, group: str, own: HealthMessage, peer: HealthMessage) -> Fitness:
+    def _why_pinned(self, group: str, own: HealthMessage) -> str:
+        node = self._config.node
+        if own.pins.get(group, Pin()).node == node:
+            return f"an administrator has moved it to {node}; move it back yourself"
+        return f"{node} is in maintenance" if self._mover.maintenance.read() else ""
+
+    def _peer_fitness(self, group: str, own: HealthMessage, peer: HealthMessage) -> Fitness:
         """Return a peer's fitness. A peer with another program or configuration may only seem to be fitter."""
         fitness = peer.fitness_for(group, own.generation)
         is_comparable = peer.revision == own.revision or own.generation.has_missed(peer.generation)
-        # The VIPs that a peer does not know are as lost there as those without a link.
-        known = (peer.groups or own.groups or {}).get(group, ())
-        unknown = set((own.groups or {}).get(group, ())).difference(known) if fitness.has(STALE) else set()
-        fitness = fitness._replace(failed=tuple(unknown.union(fitness.failed)))
+        is_regrouping = bool(self._config.former_groups)
+        if is_comparable and not is_regrouping:
+            return fitness
         # No planned move can begin while a run changes the groups.
-        if self._config.former_groups or (own.in_run and not is_comparable):
+        if is_regrouping or own.in_run:
             fitness = fitness.with_flaw(BARRED)
-        if fitness.has(*NO_TARGET) or (is_comparable and not self._config.former_groups):
+        if fitness.has(*NO_TARGET):
             return fitness
         return fitness.with_flaw(UNCERTAIN, "a change has not reached all nodes (run site.yml)")
 

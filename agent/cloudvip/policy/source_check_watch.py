@@ -8,6 +8,7 @@ from typing import Any, Dict, Mapping, Optional, Set, Tuple
 from cloudvip.base import crash
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config
+from cloudvip.base.fitness import NO_FORWARDING
 from cloudvip.core.mover import Mover
 from cloudvip.engines.exchange import HealthMessage
 from cloudvip.report.doctor import source_check
@@ -28,7 +29,7 @@ class SourceCheckWatch:
         self._thread: Optional[threading.Thread] = None
         self._began = -math.inf
         self._known: Dict[str, Any] = {}
-        # The node and the address of each VIP that a peer cannot serve.
+        # The node and the address of each VIP that a peer cannot forward for.
         self._unserved: Set[Tuple[str, str]] = set()
         self._repair = Deadline(mover.clock, 0.0)
 
@@ -38,7 +39,8 @@ class SourceCheckWatch:
         if not self._config.exclusive:
             return False
         mover, before = self._mover, self._known
-        unserved = {(node, vip) for node, h in others.items() for each in h.fitness.values() for vip in each.unserved}
+        fitness = [(node, each) for node, health in others.items() for each in health.fitness.values()]
+        unserved = {(node, address) for node, each in fitness for address in each.addresses(NO_FORWARDING)}
         if self._unserved - unserved:
             self._repair = Deadline(mover.clock, _REPAIR_SECONDS)
         self._unserved, self._known = unserved, source_check.stored(mover.state)

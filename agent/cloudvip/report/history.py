@@ -23,6 +23,7 @@ SPOOL = "/var/lib/cloudvip-notify"
 USER = "cloudvip-notify"
 _FILE = "history"
 _KEPT = 1000
+_NO_EVENTS = "no group has moved to or from this node; playbooks/history.yml shows the moves of all nodes\n"
 _GROUP_PHRASES = {
     kinds.MOVED: "moved to",
     kinds.RELEASED: "released by",
@@ -187,4 +188,4 @@ def sentence(event: Dict[str, Any]) -> str:
 def table(events: Sequence[Dict[str, Any]]) -> str:
     """Format the events as the output of `cloudvip history`, with times in this node's time zone."""
     lines = [f"{time.strftime('%Y-%m-%d %H:%M:%S', time.localtime(_time(e)))}  {sentence(e)}\n" for e in events]
-    return "".join(lines) or "nothing has moved since this node's history began\n"
+    return "".join(lines) or _NO_EVENTS

@@ -98,6 +98,7 @@ def vip_locations(mover: Mover, config: Config) -> Tuple[Dict[str, Any], Dict[st
             "revision": config.groups[name].revision if name in config.groups else None,
             "claimed_revision": held[name].revision if name in held else None,
             "lingering": _lingering(mover, name),
+            "stays_because": staying.why_it_stays(mover, name),
             "failback": staying.failback(mover, config, name),
             "audit": _audit(mover, name, now),
             "services": service_states(config.file, name),

@@ -75,6 +75,8 @@ def table(data: Dict[str, Any], verdict: NodeVerdict) -> str:
         if group["lingering"]:
             left = duration(group["lingering"]["seconds_left"])
             lines.append(f"{name} lingers for another {left}: this node answers the packets that still arrive")
+        if group["stays_because"]:
+            lines.append(f"{name} stays on this node: {group['stays_because']}")
         if group["failback"]:
             lines.append(group["failback"]["text"])
         # On a standby the services should be inactive, so list only the ones that are not.

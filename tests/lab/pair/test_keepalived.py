@@ -5,6 +5,7 @@ import functools
 import time
 
 import oci
+import pytest
 from pyroute2 import NFCTSocket
 
 from lab.fabric import ns
@@ -14,6 +15,7 @@ from tests.lab.support.drills import KEEPALIVED_TAKEOVER_MS
 from tests.lab.support.engines import MONITOR_SECONDS
 from tests.lab.support.lab import wait_until
 from tests.lab.support.recipe import on
+from tests.lab.support.traffic import ask
 from tests.lab.support.vrrp import VrrpGroups
 
 CONSUMER = "cloudvip-vrrp.service"
@@ -126,3 +128,25 @@ def test_a_standby_takes_over_after_its_move_with_stand_aside_was_killed(cluster
     cluster.control.nemesis("kill", holder)
 
     assert cluster.wait_for_move(holder, 30) == standby
+
+
+@on(KEEPALIVED)
+@pytest.mark.causes_failures
+def test_after_a_split_the_master_claims_again_although_the_api_confirms_nothing(cluster):
+    # The node with the higher priority is the master after a split.
+    priorities = {
+        node: cluster.sh(node, "grep '^ *priority' /etc/keepalived/keepalived.conf") for node in cluster.nodes
+    }
+    master, second = sorted(cluster.nodes, key=lambda node: -int(priorities[node].split()[1]))
+    if cluster.holder != master:
+        cluster.sh(second, "cloudvip move --temporary")
+        cluster.wait_until_well()
+    cluster.fault("status", status=500, service="api", method="GET")
+    cluster.fault("apply_then_fail", status=500, service="api", method="PUT")
+    cluster.hit("partition", second)
+    assert cluster.wait_for_move(master) == second
+
+    cluster.control.nemesis("heal", second)
+
+    wait_until("the second master to step down", lambda: engines.vrrp_state(second) == "BACKUP")
+    wait_until("the master's answers", lambda: ask("client", VIP) == master, 20)

@@ -6,8 +6,10 @@ import time
 import pytest
 
 from tests.lab.lifecycle.story import lacks_quorum
+from tests.lab.routers.faults import assert_served
 from tests.lab.routers.story import UNFENCED
-from tests.lab.support.engines import claims_of
+from tests.lab.support.engines import AUDIT, claims_of
+from tests.lab.support.inventories import extra
 from tests.lab.support.lab import wait_until
 from tests.lab.support.recipe import on
 from tests.lab.support.traffic import Traffic
@@ -15,6 +17,7 @@ from tests.lab.support.traffic import Traffic
 pytestmark = on(UNFENCED)
 # Seconds: longer than released VIPs linger, and than a node takes to notice that it has no quorum.
 BEYOND_LINGERING, NOTICED = 40, 6
+BEFORE_THE_NEXT_AUDIT = 25
 
 
 def cut_off(cluster, node):
@@ -32,6 +35,13 @@ def test_the_holder_loses_no_packet_while_both_standbys_are_down_and_when_they_r
     assert traffic.lost() == {}
     verdict = cluster.verdict()
     assert ("cannot fail over" in verdict, "no quorum" in verdict, "known to serve" in verdict) == (True, True, False)
+    absent = sorted(set(cluster.nodes) - {holder})
+    assert f"bring {', '.join(absent)} back" in verdict
+
+    cluster.vips.append({"name": "new", "address": "172.20.136.141/28"})
+    refused = cluster.play("playbooks/vips.yml", *extra(cloudvip_absent_nodes=",".join(absent)))
+    cluster.vips.pop()
+    assert ("The cluster has no quorum" in refused.failure, any(refused.changed.values())) == (True, False)
 
     cluster.heal()
     cluster.wait_until_well(120)
@@ -60,6 +70,21 @@ def test_the_majority_keeps_the_vips_of_a_holder_that_is_cut_off_also_when_it_re
 
         assert (cluster.holder, cluster.carriers(*cluster.vip_ids)) == (new, [new])
         assert (traffic.lost(), cluster.moves(), claims_of(cluster, node, cluster.since)) == ({}, [], [])
+
+
+@pytest.mark.causes_failures
+def test_the_vips_of_a_majoritys_dead_holder_are_claimed_as_soon_as_the_split_ends(cluster):
+    old = cluster.holder
+    # The next audit would find the dead node too, so the split begins right after one.
+    last_audit = cluster.sh(old, f"cat {AUDIT}", check=False)
+    wait_until("an audit", lambda: cluster.sh(old, f"cat {AUDIT}", check=False) != last_audit, 70)
+    cut_off(cluster, old)
+    new = cluster.wait_for_move(old)
+    cluster.hit("kill", new)
+
+    cluster.control.nemesis("heal", old)
+
+    assert_served(cluster.vip_ids, set(cluster.nodes) - {new}, BEFORE_THE_NEXT_AUDIT)
 
 
 @pytest.mark.parametrize("has_api", [True, False], ids=["with the API", "without the API"])

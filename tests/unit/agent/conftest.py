@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from cloudvip.base.fitness import Fitness
+from cloudvip.base.fitness import CHECKED, Fitness
 from cloudvip.base.model import Outcome
 from cloudvip.base.netdev import Netdev
 from cloudvip.base.state import State
@@ -153,7 +153,7 @@ class Bench:
 
     def meet_a_better_peer(self):
         """Let vr2 seem able to serve whatever this node cannot."""
-        self.mover.ask_peers = lambda *_: {"vr2": Fitness()}
+        self.mover.ask_peers = lambda *_: {"vr2": Fitness(check=CHECKED)}
 
     def pending(self):
         """Return the cause of each pending VIP of the group `main`, by address."""

@@ -19,6 +19,8 @@ from cloudvip.base.log import Log
 from cloudvip.base.model import Presence, Vip
 from cloudvip.base.process import ProcessError
 from cloudvip.clouds.driver import AssignResult, Driver, Location
+from cloudvip.core.api import ask_api
+from cloudvip.policy.failed_claims import settle_unanswered
 from cloudvip.report.status import status_and_verdict
 
 from lab.topology import ocid
@@ -244,3 +246,8 @@ def break_resolver(patch: pytest.MonkeyPatch) -> None:
 def status(mover):
     """Return the data that `cloudvip status --json` prints."""
     return status_and_verdict(mover)[0]
+
+
+def ask_about_failed_claim(mover):
+    """Do what the health service does every 20 s while the last claim of `main` has got no answer."""
+    settle_unanswered(mover, {"main": mover.record("main").read().tried_at}, ask_api(mover, mover.config(), 5))

@@ -10,11 +10,11 @@ from unittest.mock import Mock
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.plan import shutdown_timeout
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker import fencing
-from cloudvip.base.failover import TURN
 from cloudvip.base.model import LINGER, SPLIT_HOLD_DOWN, TAKE_BACK_HOLD_DOWN
 from cloudvip.base.process import ProcessError
 from cloudvip.core import budget, restart_limit
 from cloudvip.core.router import watch
+from cloudvip.core.turns import TURN
 from cloudvip.engines import schedule
 from cloudvip.engines.keepalived import consumer
 from cloudvip.policy import upkeep

@@ -6,12 +6,12 @@ from typing import Dict, List
 
 from cloudvip.base.clock import Deadline
 from cloudvip.base.process import ProcessError
-from cloudvip.base.state import MOVING, BusyError
+from cloudvip.base.state import BusyError
 from cloudvip.cli.maintenance.transition import UNCHANGED, MaintenanceTransition
 from cloudvip.cli.targets import MoveTargets
 from cloudvip.core.events import MAINTENANCE_ON
 from cloudvip.core.maintenance import LEAVE_COMMAND, MaintenancePeriod
-from cloudvip.engines.move import PlannedMove, delivered_to, move, steering_to, wait_for_packets
+from cloudvip.engines.move import PlannedMove, delivered_to, locked_for_move, move, steering_to, wait_for_packets
 from cloudvip.engines.peers import peers
 from cloudvip.engines.steering import MoveError, Steering
 from cloudvip.policy.disk_users import disk_warnings
@@ -110,7 +110,7 @@ class EnterMaintenance(MaintenanceTransition):
 
         with contextlib.ExitStack() as locks:
             for group in self._held():
-                locks.enter_context(mover.state.lock(MOVING + group))
+                locks.enter_context(locked_for_move(mover, group, "this node is entering maintenance"))
                 try:
                     steerings[group] = steering_to(self._engine, mover, config, group, successors[group])
                 except MoveError:

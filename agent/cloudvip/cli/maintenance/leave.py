@@ -97,7 +97,7 @@ class LeaveMaintenance(MaintenanceTransition):
             with contextlib.closing(self._engine.exchange(mover, config)) as exchange:
                 for peer in exchange.query().values():
                     for name in config.groups.keys() & peer.fitness.keys() & set(peer.held):
-                        lacked -= {vip.address for vip in config.groups[name].vips} - set(peer.fitness[name].unserved)
+                        lacked -= {vip.address for vip in config.groups[name].vips} - peer.fitness[name].down
         return lacked
 
     def _stay_in_maintenance(self, cause: str, period: MaintenancePeriod) -> int:

@@ -15,7 +15,7 @@ import select
 import signal
 import stat
 from functools import partial
-from typing import Callable, Dict, List, NamedTuple, NoReturn, Optional, Tuple
+from typing import Callable, Dict, List, NamedTuple, NoReturn, Optional, Set, Tuple
 
 from cloudvip.base import crash, systemd
 from cloudvip.base.config import ConfigError
@@ -24,10 +24,10 @@ from cloudvip.base.process import leave
 from cloudvip.core.mover import Mover
 from cloudvip.core.succession import predecessors
 from cloudvip.core.withheld import HEARD_PEER
-from cloudvip.engines.exchange import ask_peers
+from cloudvip.engines.asking import ask_peers
 from cloudvip.engines.keepalived.address import AddressGuard
 from cloudvip.engines.keepalived.config import FIFO, KEEPALIVED, election_seconds, router_ids, tolerated_silence
-from cloudvip.engines.keepalived.exchange import VrrpHealthExchange
+from cloudvip.engines.keepalived.exchange import SILENCE, VrrpHealthExchange
 from cloudvip.engines.keepalived.fault import MOVE, WORKER, has_stepped_down, is_requested, set_fault
 from cloudvip.engines.keepalived.repair import repair
 from cloudvip.engines.keepalived.states import corrupt_states, has_instance, instances, last_state, record_state
@@ -104,6 +104,8 @@ class Consumer:
         # The time at which keepalived started; far in the past if it was running before this process.
         self._began = -math.inf
         self._next_repair = 0.0
+        # By peer: when its last health message has arrived.
+        self._heard_at: Dict[str, float] = {}
         self._backup_since = {n: -math.inf for n in instances(mover.state) if last_state(mover.state, n) == "BACKUP"}
         self._held_until = held_until(mover)
 
@@ -131,9 +133,18 @@ class Consumer:
         while True:
             try:
                 with contextlib.closing(VrrpHealthExchange(self._mover, self._mover.config())) as exchange:
-                    exchange.confirm_life()
+                    self._notice_returns(exchange.confirm_life())
             except (ConfigError, OSError):
                 self._mover.clock.sleep(_REPAIR_EVERY)
+
+    def _notice_returns(self, heard: Set[str]) -> None:
+        """Check the cloud when a split may have ended. Its other master may have died, and then sends no advert."""
+        now = self._mover.clock.monotonic()
+        is_back = any(now - self._heard_at.get(name, now) > SILENCE for name in heard)
+        self._heard_at.update(dict.fromkeys(heard, now))
+        if is_back:
+            for worker in list(self._workers.values()):
+                worker.contest(has_seen_rival=False)
 
     def _check_links(self, interfaces: List[Interface]) -> None:
         for worker in list(self._workers.values()):

@@ -50,6 +50,7 @@ class KeepalivedEngine(Engine):
     """The engine that consists of keepalived and the consumer, cloudvip-vrrp.service, which moves the VIPs."""
 
     name = "keepalived"
+    checks_standbys = True
 
     def is_set_up(self, config: Config) -> bool:
         """Return whether the consumer's unit file exists. A node has it only while keepalived is its engine."""

@@ -10,24 +10,23 @@ import errno
 import select
 import socket
 import threading
-from typing import Callable, Collection, Dict, Iterable, Iterator, List, Optional, Sequence, Set, Tuple
+from typing import Collection, Dict, Iterable, Iterator, List, Optional, Sequence, Set, Tuple
 
 from cloudvip.base import crash
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config
-from cloudvip.base.failover import SILENT
-from cloudvip.base.fitness import BARRED, UNFIT, Fitness
+from cloudvip.base.fitness import BANNED, BARRED, MAY_BE_OFF, SILENT_PEER, UNFIT, Fitness
 from cloudvip.base.generation import generation_of
 from cloudvip.base.process import leave
 from cloudvip.core.mover import Mover
 from cloudvip.engines.exchange import HealthExchange, HealthMessage, decode
 from cloudvip.engines.keepalived.adverts import connect, has_socket
 from cloudvip.engines.keepalived.config import router_ids
-from cloudvip.engines.keepalived.fault import NEUTRAL
+from cloudvip.engines.keepalived.fault import NEUTRAL, has_stepped_down
 from cloudvip.engines.keepalived.states import last_state
 from cloudvip.engines.peers import peers
 
-# A request that ends with a token asks for a run of doctor.
+# A request that ends with a token is one of HealthExchange.request().
 _REQUEST, _REPLY = b"\x30\x00cloudvip?", b"\x30\x00cloudvip!"
 # The consumer's answer to a request, before the groups that it has claimed. It needs no health service.
 _ALIVE = b"\x30\x00cloudvip."
@@ -38,8 +37,12 @@ _WEIGHT, _LAST_CHOICE = "unhealthy-", -201
 _REPLY_TIMEOUT = 2.0
 # The same while a VIP waits for the result, and while a whole group does. A peer that is later counts as silent.
 _QUICK_TIMEOUT, _URGENT_TIMEOUT = 1.0, 0.3
+# Seconds after which a request that a VIP waits for is repeated.
+_REPEAT = 0.1
+_UNHEARD = SILENT_PEER.with_flaw(MAY_BE_OFF)
+_STOPPED = Fitness((BARRED, UNFIT), "keepalived is stopped")
 # Seconds after which a peer's last health message expires.
-_SILENCE = 7.0
+SILENCE = 7.0
 # Size limit of a periodic message, in bytes. A longer one may be fragmented, and overflow keepalived's receive buffer.
 _ONE_PACKET = 1200
 
@@ -62,6 +65,8 @@ class VrrpHealthExchange(HealthExchange):
 
     claims: the claimed groups of each peer whose consumer has answered a request.
     """
+
+    answers_on_request = True
 
     def __init__(self, mover: Mover, config: Config) -> None:
         super().__init__(mover, config)
@@ -100,7 +105,10 @@ class VrrpHealthExchange(HealthExchange):
     def _with_engine(self, health: HealthMessage, is_running: bool = True) -> HealthMessage:
         fitness = dict(health.fitness)
         for group, each in health.fitness.items():
-            if not is_running or last_state(self._mover.state, group) == "FAULT":
+            is_in_fault = last_state(self._mover.state, group) == "FAULT"
+            if is_running and is_in_fault and has_stepped_down(self._mover, group):
+                fitness[group] = each.with_flaw(UNFIT, "keepalived has just stepped down there").with_flaw(BANNED)
+            elif is_in_fault or not is_running:
                 reason = "" if each.has(UNFIT) else "keepalived is stopped or in FAULT (see cloudvip doctor there)"
                 fitness[group] = each.with_flaw(UNFIT, reason).with_flaw(BARRED)
         return health._replace(fitness=fitness)
@@ -116,6 +124,8 @@ class VrrpHealthExchange(HealthExchange):
                         _send([channel], _REPLY + self._with_engine(renew(self._health)).encode(self._config.groups))
                     elif message.startswith(_REQUEST):
                         self._tokens.append(message[len(_REQUEST) :].decode("ascii", "replace"))
+                        if self.interrupt:
+                            self.interrupt.wake()
                     self._store(channel, message, needs_repeat=True)
 
     def query(self) -> Dict[str, HealthMessage]:
@@ -133,34 +143,45 @@ class VrrpHealthExchange(HealthExchange):
                 break
         return self.cached()
 
-    def candidates(self, group: str, is_enough: Callable[[Fitness], bool], is_urgent: bool) -> Dict[str, Fitness]:
+    def answers(self, group: str, is_urgent: bool) -> Iterator[Dict[str, Fitness]]:
+        del is_urgent
         self._open()
-        _send(self._channels, _REQUEST)
-        found, awaited = dict.fromkeys(peers(self._config).values(), SILENT), set(self._channels)
-        for channel, message in self._receive((_URGENT_TIMEOUT if is_urgent else _QUICK_TIMEOUT) if awaited else 0.0):
-            health, name = self._store(channel, message), self._channels[channel]
-            if health or not message:
-                awaited.discard(channel)
-                found[name] = health.fitness_for(group, generation_of(self._config)) if health else Fitness((BARRED,))
-                if not awaited or is_enough(found[name]):
-                    return found
-        # A try for a peer that is dead would give the group to a living one that is ruled out.
-        if not is_urgent and any(each is not SILENT and not each.has(BARRED) for each in found.values()):
-            return {name: each for name, each in found.items() if each is not SILENT or name in self.claims}
-        return found
+        found = dict.fromkeys(peers(self._config).values(), _UNHEARD)
+        yield found
+        while self._channels:
+            _send((channel for channel, name in self._channels.items() if found[name] is _UNHEARD), _REQUEST)
+            for channel, message in self._receive(_REPEAT):
+                health = self._store(channel, message)
+                name = self._channels[channel]
+                if health:
+                    found[name] = health.fitness_for(group, generation_of(self._config))
+                elif not message:
+                    found[name] = _STOPPED
+                elif found[name] is _UNHEARD:
+                    found[name] = SILENT_PEER
+                yield found
+            yield found
 
-    def confirm_life(self) -> None:
-        """Answer the peers' requests with _ALIVE for some seconds, if keepalived runs."""
+    def reaction_seconds(self, is_urgent: bool, requested_ago: float) -> float:
+        del requested_ago
+        return _URGENT_TIMEOUT if is_urgent else _QUICK_TIMEOUT
+
+    def confirm_life(self) -> Set[str]:
+        """Answer the peers' requests with _ALIVE for some seconds, if keepalived runs. Return the peers heard."""
         if has_socket():
             self._open()
+        heard = set()
         for channel, message in self._receive(_REPLY_TIMEOUT):
+            if message:
+                heard.add(self._channels[channel])
             if message == _REQUEST:
                 _send([channel], _ALIVE + " ".join(self._mover.state.claimed_groups()).encode("ascii"))
+        return heard
 
     def cached(self) -> Dict[str, HealthMessage]:
-        """Return the latest health message of each peer, except for messages older than _SILENCE seconds."""
+        """Return the latest health message of each peer, except for messages older than SILENCE seconds."""
         now = self._mover.clock.monotonic()
-        return {name: health for name, (at, health) in list(self._received.items()) if now - at < _SILENCE}
+        return {name: health for name, (at, health) in list(self._received.items()) if now - at < SILENCE}
 
     def listen(self, seconds: float) -> Dict[str, HealthMessage]:
         for channel, message in self._receive(seconds):

@@ -16,7 +16,8 @@ from cloudvip.base.systemd import systemctl
 from cloudvip.core import checks
 from cloudvip.core.failures import CHECK
 from cloudvip.core.mover import Mover
-from cloudvip.core.withheld import HEARD_PEER, OUTDATED_PEERS
+from cloudvip.core.peer_generations import outdated_peers
+from cloudvip.core.withheld import HEARD_PEER
 from cloudvip.engines.keepalived import adverts, ping
 from cloudvip.engines.keepalived.config import election_seconds
 from cloudvip.engines.keepalived.exchange import VrrpHealthExchange
@@ -95,7 +96,7 @@ class VrrpWorker(GroupWorker):
         # the old holder would take the group back.
         others = alone and mover.taken_by(name) and mover.taken_by(name)
         # An out-of-date holder may have an old virtual router ID. It releases the group once this node has claimed it.
-        if not others or others in (mover.state.read(OUTDATED_PEERS) or ()):
+        if not others or others in outdated_peers(mover, mover.config()):
             return False
         self._set_fault(math.inf)
         # A holder that is just releasing stops answering within a few probes, and this node then takes over.

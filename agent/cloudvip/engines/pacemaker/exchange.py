@@ -5,15 +5,15 @@ import contextlib
 import math
 import os
 import re
-from typing import Callable, Collection, Dict, Iterable, List, Optional, Set, Tuple
+from typing import Callable, Collection, Dict, Iterable, Iterator, List, Optional, Set, Tuple
 
 from cloudvip.base import process
 from cloudvip.base.config import Config
-from cloudvip.base.failover import SILENT
-from cloudvip.base.fitness import Fitness
+from cloudvip.base.fitness import BANNED, BARRED, SILENT_PEER, Fitness
 from cloudvip.base.generation import generation_of
 from cloudvip.core.mover import Mover
 from cloudvip.core.services import starting_groups
+from cloudvip.engines.engine import Obstacle
 from cloudvip.engines.exchange import HealthExchange, HealthMessage, decode
 from cloudvip.engines.pacemaker.frozen import is_frozen
 from cloudvip.engines.pacemaker.quorum import restore_device
@@ -42,6 +42,8 @@ _INTERVAL, _CALM_INTERVAL = 4.0, 10.0
 _SETTLING = 30.0
 # Seconds that a peer needs to publish the loss of a link, which it may have had at the same moment as this node.
 _PUBLISHING = 0.1
+# Seconds within which a peer has seen a request, which it looks for in each round of its health service.
+_REACTION = 2.5
 # Seconds after the return of its quorum in which a frozen holder stays the last choice: the nodes first elect a DC.
 _REJOINING = 30.0
 # Seconds between two warnings of a cleanup that keeps failing.
@@ -151,22 +153,41 @@ class AttributeHealthExchange(HealthExchange):
             state.update(_STAMPS, stamps)
         return found
 
-    def candidates(self, group: str, is_enough: Callable[[Fitness], bool], is_urgent: bool) -> Dict[str, Fitness]:
+    def answers(self, group: str, is_urgent: bool) -> Iterator[Dict[str, Fitness]]:
         """Ask Pacemaker too, because a failed monitor stops the group even if no other node can start it."""
+        found = self._published_fitness(group)
+        # The query takes a tenth of a second, and a group that serves nothing can lose nothing by a needless stop.
+        is_needless = is_urgent and any(each is not SILENT_PEER and not each.flaws for each in found.values())
+        obstacles = {} if is_needless else self._obstacles(group, _QUICK_TIMEOUT if is_urgent else _TIMEOUT)
+        while True:
+            for node, obstacle in obstacles.items():
+                # A failure, which has no kind, bars a node only for a while.
+                flaw = BARRED if obstacle.kind else BANNED
+                found[node] = found[node].with_flaw(flaw, obstacle.text.replace("this node", node))
+            yield found
+            found = self._published_fitness(group)
+
+    def _published_fitness(self, group: str) -> Dict[str, Fitness]:
+        self._mover.clock.sleep(_PUBLISHING)
+        received = self.query(_QUICK_TIMEOUT)
+        known = generation_of(self._config)
+        names = peers(self._config).values()
+        return {name: received[name].fitness_for(group, known) if name in received else SILENT_PEER for name in names}
+
+    def _obstacles(self, group: str, seconds: float) -> Dict[str, Obstacle]:
+        """Return the first reason why Pacemaker would not start the group, for each peer that has one."""
         from cloudvip.engines.pacemaker import crm_mon
 
-        self._mover.clock.sleep(_PUBLISHING)
-        received, known = self.query(_QUICK_TIMEOUT), generation_of(self._config)
-        found = {
-            n: received[n].fitness_for(group, known) if n in received else SILENT for n in peers(self._config).values()
-        }
-        if is_urgent and any(each is not SILENT and not each.flaws and is_enough(each) for each in found.values()):
-            return found
-        status = crm_mon.query(_QUICK_TIMEOUT) if is_urgent else crm_mon.query()
-        obstacles = ((node, each) for node in found for each in crm_mon.find_obstacles(status, node))
-        # A failure, which has no kind, bars a node only for a while. Only a group that serves nothing will ask again.
-        barred = {n for n, each in obstacles if (each.kind or is_urgent) and group in (each.groups or [group])}
-        return {node: fitness for node, fitness in found.items() if node not in barred}
+        status = crm_mon.query(seconds)
+        found: Dict[str, Obstacle] = {}
+        for node in peers(self._config).values():
+            for obstacle in crm_mon.find_obstacles(status, node):
+                if not obstacle.groups or group in obstacle.groups:
+                    found.setdefault(node, obstacle)
+        return found
+
+    def reaction_seconds(self, is_urgent: bool, requested_ago: float) -> float:
+        return 0.0 if is_urgent else _REACTION - requested_ago
 
     def starts(self, node: str, group: str) -> bool:
         """Return whether a node has yet to prove the start of a group's units; False if it sends no health."""
@@ -179,7 +200,7 @@ class AttributeHealthExchange(HealthExchange):
         """Return the peers' health, cached for some seconds unless some node cannot serve a group."""
         now = self._mover.clock.monotonic()
         interval = _CALM_INTERVAL if self._is_calm() else _INTERVAL
-        if now >= self._queried_at + interval or any(each.unserved for each in self._known_fitness()):
+        if now >= self._queried_at + interval or any(each.defects for each in self._known_fitness()):
             self._received, self._queried_at = self.query(), now
         return self._received
 
@@ -193,4 +214,5 @@ class AttributeHealthExchange(HealthExchange):
         before, self._tokens = self._tokens, {token for token, *nodes in requests if self._config.node in nodes}
         if self._tokens != before:
             self._active_at = self._mover.clock.monotonic()
+            self._queried_at = -math.inf
         return self._tokens - before

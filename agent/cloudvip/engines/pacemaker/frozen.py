@@ -6,30 +6,39 @@ to it, and claims nothing.
 """
 
 import re
+from typing import Optional
 
 from cloudvip.base import process
-from cloudvip.base.config import ConfigError
 from cloudvip.core.mover import Mover
 from cloudvip.engines.pacemaker.properties import cluster_property
 
-_SECONDS = 1.0
 
+def is_frozen(mover: Mover, seconds: float = 1.0) -> Optional[bool]:
+    """Return whether this node is frozen, or None if the cluster's tools do not say so within `seconds` each.
 
-def is_frozen(mover: Mover) -> bool:
-    """Return whether this node is known to be frozen. In a cluster of somebody else, that is left to its owner."""
+    In a cluster of somebody else, that is left to its owner.
+    """
+    config = mover.readable_config()
+    if config is None or config.has_foreign_engine:
+        return False
+    nodes = len(config.site.get("addresses") or ())
+    can_lose_quorum = nodes > 2 or config.site.get("quorum_device")
+    if not can_lose_quorum or _sees_majority(nodes, seconds):
+        return False
     try:
-        config = mover.config()
-        nodes = len(config.site.get("addresses") or ())
-        if config.has_foreign_engine or not (nodes > 2 or config.site.get("quorum_device")):
-            return False
-        return _lacks_quorum(nodes) and cluster_property("no-quorum-policy") == "freeze"
-    except (ConfigError, process.ProcessError):
-        return False
+        _status, votes = process.run_unchecked(["corosync-quorumtool", "-s"], b"", seconds)
+        quorate = re.search(r"(?m)^Quorate:\s+(Yes|No)", votes)
+        if quorate is None:
+            return None
+        return quorate[1] == "No" and cluster_property("no-quorum-policy") == "freeze"
+    except process.ProcessError:
+        return None
 
 
-def _lacks_quorum(nodes: int) -> bool:
+def _sees_majority(nodes: int, seconds: float) -> bool:
     # A takeover waits for this. The list of members takes 6 ms, and corosync-quorumtool over 20.
-    if 2 * process.run(["corosync-cmapctl", "runtime.members."], timeout=_SECONDS).count(b"= joined") > nodes:
+    try:
+        members = process.run(["corosync-cmapctl", "runtime.members."], timeout=seconds).count(b"= joined")
+    except process.ProcessError:
         return False
-    _status, votes = process.run_unchecked(["corosync-quorumtool", "-s"], b"", _SECONDS)
-    return bool(re.search(r"(?m)^Quorate:\s+No", votes))
+    return 2 * members > nodes

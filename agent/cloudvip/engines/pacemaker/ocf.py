@@ -5,15 +5,16 @@ import contextlib
 import os
 import re
 from functools import partial
-from typing import Any, Callable, Dict, Iterable, Mapping, Optional, Sequence, TextIO
+from typing import Callable, Dict, Iterable, Mapping, Optional, Sequence, TextIO
 
 from cloudvip import VERSION
 from cloudvip.base import crash, process
 from cloudvip.base.clock import StallGuard
+from cloudvip.base.comparison import Situation
 from cloudvip.base.config import Config, ConfigError, EngineKnows, is_group_name
-from cloudvip.base.fitness import Fitness
+from cloudvip.base.fitness import CHECKED, Fitness
 from cloudvip.base.model import Operation, Outcome, Result
-from cloudvip.base.state import AUDITED, FAILURES, MONITORED, State
+from cloudvip.base.state import AUDITED, FAILURES, MEMBERSHIP, MONITORED, State
 from cloudvip.core.failures import CHECK
 from cloudvip.core.mover import Mover
 from cloudvip.core.reconcile import PATIENCE
@@ -36,7 +37,9 @@ _CODES = {
 _MARGIN = 4.0
 # Seconds: the age of the last audit that the monitor of depth 10 never reaches, and that monitor's timeout.
 _AUDIT_OVERDUE, _AUDIT_SECONDS = 80.0, 30.0
-_COROSYNC = "/etc/corosync/corosync.conf"
+# The timeout of the audit after a change of the membership. The health checks and a stop wait for it.
+_REJOIN_AUDIT_SECONDS = 3.0
+_COROSYNC, _COROSYNC_STATE = "/etc/corosync/corosync.conf", "/var/lib/corosync"
 # The prefixes of the state files with the group of each probed resource, and of the IDs that the playbook gives.
 _PROBED, _OWN_PREFIX = "resource-", "cloudvip-"
 
@@ -95,7 +98,10 @@ def _run(
     if action in ("start", "stop"):
         # A slow `ip` would fail these actions, so it gets all of their time. For a monitor, it only means unknown.
         mover.netdev.timeout = _seconds(environment, 20)
-    mover.ask_peers, mover.is_frozen = partial(_ask_peers, mover), partial(_is_frozen, mover)
+    mover.ask_peers = partial(_ask_peers, mover)
+    # A start goes on if the quorum is unknown, so it need not wait long.
+    mover.is_frozen = partial(_is_frozen, mover, 1.0 if action == "start" else 5.0)
+    mover.membership = _membership
     result = handlers[action](mover, group, environment)
     if result.outcome is not Outcome.SUCCESS and result.reason:
         _explain(errors, result.reason)
@@ -174,20 +180,29 @@ def _load_driver(mover: Mover, config: Config) -> None:
         mover.cloud(config)
 
 
-def _is_frozen(mover: Mover) -> bool:
+def _membership() -> str:
+    """Return when corosync last stored its ring ID, which it does for each new membership. This starts no process."""
+    with contextlib.suppress(OSError):
+        # The name ends with the node's ID, so there may be old ones too.
+        files = [entry for entry in os.scandir(_COROSYNC_STATE) if entry.name.startswith("ringid_")]
+        return " ".join(sorted(str(entry.stat().st_mtime_ns) for entry in files))
+    return ""
+
+
+def _is_frozen(mover: Mover, seconds: float) -> Optional[bool]:
     from cloudvip.engines.pacemaker.frozen import is_frozen
 
-    return is_frozen(mover)
+    return is_frozen(mover, seconds)
 
 
-def _ask_peers(mover: Mover, *question: Any) -> Optional[Dict[str, Fitness]]:
+def _ask_peers(mover: Mover, group: str, situation: Situation) -> Optional[Dict[str, Fitness]]:
     # The constraints of a cluster's owner expect that a started resource serves all of its VIPs.
     if mover.is_guest():
-        return {"another node": Fitness()}
-    from cloudvip.engines.exchange import ask_peers
+        return {"another node": Fitness(check=CHECKED)}
+    from cloudvip.engines.asking import ask_peers
     from cloudvip.engines.pacemaker.exchange import AttributeHealthExchange
 
-    return ask_peers(mover, AttributeHealthExchange, *question)
+    return ask_peers(mover, AttributeHealthExchange, group, situation)
 
 
 def knows_by_revision(revision: Optional[str]) -> EngineKnows:
@@ -206,6 +221,11 @@ def _monitor(mover: Mover, group: str, environment: Mapping[str, str]) -> Result
 
         return audit(mover, group, _seconds(environment, 30), recurring, _unreachable_nodes)
     result = mover.monitor(group, recurring)
+    if recurring and result.outcome is Outcome.SUCCESS and _may_have_rejoined(mover, group):
+        from cloudvip.core.audit import audit_now
+
+        # The other side of the split may have claimed the VIPs, and then died. Pacemaker would not know.
+        result = audit_now(mover, group, _REJOIN_AUDIT_SECONDS, _unreachable_nodes)
     if recurring and result.outcome is Outcome.SUCCESS and mover.state.needs_retry(group):
         from cloudvip.core.audit import retry
 
@@ -220,6 +240,12 @@ def _monitor(mover: Mover, group: str, environment: Mapping[str, str]) -> Result
     if recurring and result.outcome is Outcome.SUCCESS and os.path.exists(mover.checks_file):
         return _run_health_checks(mover, group, _seconds(environment, 20))
     return result
+
+
+def _may_have_rejoined(mover: Mover, group: str) -> bool:
+    """Return whether the membership has changed since the last audit, and this node is not cut off now."""
+    audited = (mover.state.read(AUDITED + group) or {}).get(MEMBERSHIP)
+    return audited is not None and audited != mover.membership() and not (_unreachable_nodes() or mover.is_frozen())
 
 
 def _is_audit_overdue(mover: Mover, group: str) -> bool:

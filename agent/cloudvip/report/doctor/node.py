@@ -6,6 +6,7 @@ from typing import Any, Dict, Iterable, List, Optional, Set, Tuple
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config
 from cloudvip.base.findings import Finding
+from cloudvip.base.fitness import Loss
 from cloudvip.base.model import Vip
 from cloudvip.base.netdev import name_of
 from cloudvip.clouds.driver import NodeView
@@ -43,8 +44,8 @@ class ExaminedNode(NodeView):
         self.unserved: Set[str] = set()
         # The interfaces with the cloud's source/destination check, if this examination has queried the cloud for them.
         self.source_checks: Optional[Dict[str, Any]] = None
-        # By group: labels for the VIPs' ports that the firewall closes. A port has the same label on all nodes.
-        self.closed_ports: Dict[str, Set[str]] = {}
+        # The VIPs' ports that the firewall closes. A port has the same cause on all nodes.
+        self.closed_ports: Set[Loss] = set()
 
     @property
     def client_interfaces(self) -> Tuple[str, ...]:

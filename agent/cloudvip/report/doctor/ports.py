@@ -8,6 +8,7 @@ from typing import Any, Dict, Iterator, List, Mapping, Optional, Sequence, Tuple
 
 from cloudvip.base import port_sets
 from cloudvip.base.findings import PLAYBOOK, Finding, Level, defect, ok, untested
+from cloudvip.base.fitness import Loss
 from cloudvip.base.netdev import name_of
 from cloudvip.base.packet_filter import DOCKER_USER, BaseChain, Packet, Ruleset
 from cloudvip.base.process import ProcessError, TimedOutError
@@ -19,8 +20,6 @@ from cloudvip.report.verdict import ENGINE, UNSERVED, WOULD_NOT
 _SUBJECT = "ports"
 _REMEDY = f"{PLAYBOOK}; if the port stays closed, a rule or a firewall of your own closes it: open it there"
 _SHOWN = 3
-# The number of different labels for closed ports. A node's fitness lists them, and has to fit into a packet.
-_LABELS = 32
 # A client that no `from` names, unless it names everyone. The addresses are reserved for benchmarks.
 _STRANGER, _IPV6_STRANGER = "198.18.0.1", "2001:2::1"
 _PUBLISHED_REMEDY = (
@@ -80,14 +79,19 @@ def _examine_group(node: ExaminedNode, ruleset: Ruleset, group: str, ports: Sequ
             chain = _closing(ruleset.closed_ports(packet._replace(other_incoming=node.client_interfaces)), wanted)
             text = "{ports}/{protocol} of {address} for {source}".format_map(port)
             (closed if chain else doubtful).setdefault(str(chain or suspect), []).append(text)
+            if chain:
+                node.closed_ports.add(Loss(port["address"], _cause_of(port)))
     for where, texts in closed.items():
-        labels = (f"port {zlib.crc32(text.encode()) % _LABELS}" for text in texts)
-        node.closed_ports.setdefault(group, set()).update(labels)
         # Reported under ENGINE, so that a run still serves the other ports and VIPs before it fails for this one.
         text = f"{WOULD_NOT}the firewall closes {_named(texts)} in {where}"
         yield Finding(Level.FAILURE, ENGINE, text, _REMEDY, kind=UNSERVED, groups=(group,))
     for where, texts in doubtful.items():
         yield untested(_SUBJECT, f"the firewall may close {_named(texts)} in {where}", f"try it as a client; {_REMEDY}")
+
+
+def _cause_of(port: _Port) -> str:
+    """Return a short name for a port and its clients, because a node's fitness has to fit into a packet."""
+    return "port {:x}".format(zlib.crc32("{ports}/{protocol} {source}".format_map(port).encode()))
 
 
 def _examine_published(node: ExaminedNode, ruleset: Ruleset, ports: Sequence[_Port]) -> Iterator[Finding]:

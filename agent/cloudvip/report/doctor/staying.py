@@ -26,6 +26,13 @@ def is_stuck(mover: Mover, group: str) -> bool:
     return bool(decision.get("is_stuck")) and decision["kind"] != FAILBACK
 
 
+def why_it_stays(mover: Mover, group: str) -> Optional[str]:
+    """Return why this node keeps a group that it does not serve in full; None if there is no such group here."""
+    decision = _decision(mover, group)
+    is_kept = decision.get("kind") not in (None, FAILBACK) and not decision.get("targets")
+    return str(decision["reason"]) if is_kept else None
+
+
 def failback(mover: Mover, config: Config, group: str) -> Optional[Dict[str, Any]]:
     """Return the `failback` of a group's status; None unless this node holds it in place of its preferred node."""
     node, decision = config.preferred_nodes.get(group, config.node), _decision(mover, group)

@@ -17,7 +17,7 @@ from cloudvip.engines.keepalived import exchange
 
 exchange._REPLY_TIMEOUT = 3600
 site = {"addresses": {"n1": "127.0.0.11", "n2": "127.0.0.12"}}
-mover = SimpleNamespace(clock=Clock(), state=None)
+mover = SimpleNamespace(clock=Clock(), state=SimpleNamespace(read=lambda _: None))
 configs = [SimpleNamespace(node=node, site=site, vrrp={}, groups={}) for node in site["addresses"]]
 stale, current = (exchange.VrrpHealthExchange(mover, config) for config in configs)
 old = HealthMessage("", {}, generation=Generation(1, "old"))
@@ -62,12 +62,11 @@ def test_the_consumer_tells_its_claims_without_a_health_service():
 keepalived = socket.socket(socket.AF_INET, socket.SOCK_RAW, 112)
 mover.state = SimpleNamespace(claimed_groups=lambda: ["main", "other"])
 threading.Thread(target=current.confirm_life, daemon=True).start()
-while not stale.claims:
-    found = stale.candidates("main", bool, is_urgent=True)
-print(*stale.claims["n2"], found["n2"] is exchange.SILENT)
+found = next(each for each in stale.answers("main", is_urgent=True) if stale.claims)
+print(*stale.claims["n2"], found["n2"].check)
 """
 
-    assert printed(script) == ["main", "other", "True"]
+    assert printed(script) == ["main", "other", "silent"]
 
 
 def test_a_peers_new_configuration_version_is_believed_only_after_two_consecutive_health_messages():

@@ -11,6 +11,7 @@ from cloudvip import cli
 from cloudvip.base.model import Outcome
 from cloudvip.base.netdev import Netdev
 from cloudvip.cli import background
+from cloudvip.core.events import QUEUE
 from cloudvip.core.mover import Mover
 from cloudvip.engines.move import delivered_to, move
 from cloudvip.engines.steering import MoveError, MoveProgress, Steering
@@ -167,3 +168,16 @@ def test_the_command_starts_no_thread_before_it_forks(holder, monkeypatch):
 
     assert cli.main(["cloudvip", "move"], io.StringIO(), io.StringIO(), lambda: holder.mover) == 0
     assert forks == [1]
+
+
+@pytest.mark.parametrize(("option", "reason"), [("--force", "a planned move"), ("--at-shutdown", "is shutting down")])
+def test_the_history_says_why_the_command_has_moved_a_group(holder, monkeypatch, option, reason):
+    monkeypatch.setattr("os.geteuid", lambda: 0)
+    monkeypatch.setattr("cloudvip.cli.move.is_shutting_down", lambda: True)
+    monkeypatch.setattr("cloudvip.cli.move._plan", lambda *_: {})
+    monkeypatch.setattr("cloudvip.cli.move._move", lambda *_: holder.mover.release("main", planned=True) and 0)
+
+    cli.main(["cloudvip", "move", option], io.StringIO(), io.StringIO(), lambda: holder.mover)
+
+    queue = holder.state.subdirectory(QUEUE)
+    assert reason in next(queue.read(name)["reason"] for name in queue.names() if "released" in name)

@@ -195,7 +195,7 @@ def test_a_failed_claim_is_retried_unless_it_is_final_and_shows_no_secret(make, 
 
     result = node.mover.claim("main", 60)
 
-    assert result.reason.endswith(f"ended with status {status}: refused ..., ...; n2 may do better")
+    assert result.reason.split("; ")[0].endswith(f"ended with status {status}: refused ..., ...")
     assert node.calls().count("claim vip1") in attempts
     assert "s3cr3t" not in node.everything_written()
 

@@ -26,6 +26,7 @@ def test_audit_reads_every_page(holder: Bench, monkeypatch: pytest.MonkeyPatch) 
 
     assert audit(holder.mover, "main", 25, True).outcome is Outcome.SUCCESS
     assert holder.state.read("audit-main") == {
+        "membership": "",
         "at": holder.clock.now(),
         "cloud": {TRANSIT["address"]: "here", POD1["address"]: "here"},
         "problem": "",

@@ -13,13 +13,12 @@ from cloudvip.cli.handlers import Invocation, run_reset_damping
 from cloudvip.core.audit import audit
 from cloudvip.engines.engine import EngineStatus
 from cloudvip.engines.pacemaker import unit as unit_agent
-from cloudvip.policy.turns import ask_api
 from cloudvip.report.doctor import doctor
 from cloudvip.report.history import store_new
 from cloudvip.report.metrics import metrics
 from cloudvip.report.verdict import NodeVerdict
 
-from tests.unit.agent.fakes import POD1, TRANSIT, status
+from tests.unit.agent.fakes import POD1, TRANSIT, ask_about_failed_claim, status
 from tests.unit.agent.scripted import ScriptedNode
 from tests.unit.interpreter import ROOT
 
@@ -119,13 +118,13 @@ def test_a_recorded_claim_failure_is_cleared_when_the_api_returns_only_if_an_api
     scripted.install(claim=READ_ONLY, **({"locate": "exit 1"} if was_unreachable else {}))
     scripted.meet_a_better_peer()
     mover.claim("main", 5)
-    ask_api(mover, scripted.config, "main")
+    ask_about_failed_claim(mover)
 
     scripted.install()
     scripted.clock.sleep(60)
 
     assert verdict(mover).has_failed_before is not was_unreachable
-    ask_api(mover, scripted.config, "main")
+    ask_about_failed_claim(mover)
     assert (not mover.record("main").read().tried_at) is was_unreachable
 
 

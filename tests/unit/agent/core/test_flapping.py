@@ -11,8 +11,8 @@ from cloudvip.core.events import QUEUE
 from cloudvip.core.failures import CHECK, CLAIM, SERVICE
 from cloudvip.engines.keepalived.worker import VrrpWorker
 from cloudvip.engines.services import ServiceRunner
-from cloudvip.policy.decision import is_last_choice
 from cloudvip.policy.fitness import Probe, fitness_of
+from cloudvip.policy.last_choice import Election, is_last_choice
 from cloudvip.report.doctor import doctor
 from cloudvip.report.metrics import metrics
 
@@ -164,8 +164,8 @@ def test_a_claim_waits_only_while_the_vip_group_is_flapping_on_every_living_node
 
 
 def is_elected_last(bench, preempts=False):
-    fitness = fitness_of(bench.mover, bench.mover.config(), Mock(preempts=lambda: preempts), Probe((), set()))
-    return is_last_choice(fitness["main"], Fitness(), was_last_choice=False)
+    fitness = fitness_of(bench.mover, bench.mover.config(), Mock(preempts=lambda: preempts), Probe())
+    return is_last_choice(Election("vr1", {"a VIP"}, Fitness(), {"vr1": fitness["main"]}))
 
 
 @pytest.mark.parametrize(("preempts", "count", "seconds"), [(True, 1, 45), (False, 3, 45), (True, 3, HOUR)])

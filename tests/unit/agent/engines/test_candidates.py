@@ -2,7 +2,8 @@
 """With Pacemaker, a holder leaves only for a peer on which the scheduler would start the group."""
 
 import pytest
-from cloudvip.base.fitness import SERVICE_FAILS, Fitness
+from cloudvip.base.comparison import Situation, compare
+from cloudvip.base.fitness import NO_LINK, SERVICE_FAILS, Fitness, losses_of
 from cloudvip.engines.engine import STANDBY, Obstacle
 from cloudvip.engines.exchange import HealthMessage
 from cloudvip.engines.pacemaker import crm_mon, exchange
@@ -24,4 +25,6 @@ def test_a_holder_that_serves_nothing_waits_while_pacemaker_bars_its_peer(bench,
     monkeypatch.setattr(crm_mon, "query", lambda *_: None)
     monkeypatch.setattr(crm_mon, "find_obstacles", lambda *_: obstacles)
 
-    assert list(attributes.candidates("main", bool, is_urgent=True)) == expected
+    peers = next(attributes.answers("main", is_urgent=True))
+
+    assert compare(Situation({"a"}, Fitness(losses=losses_of("a", NO_LINK)), peers)).targets == expected

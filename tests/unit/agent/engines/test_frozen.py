@@ -43,17 +43,36 @@ def has_claimed(bench):
     return any(call.method != "GET" for call in bench.cloud.calls)
 
 
-NOT_FROZEN = [{"corosync-quorumtool": "Quorate: Yes"}, {"corosync-quorumtool": "crashed"}, {"crm_attribute": "ignore"}]
+FROZEN = [{}, {"corosync-quorumtool": "crashed"}]
+NOT_FROZEN = [{"corosync-quorumtool": "Quorate: Yes"}, {"crm_attribute": "ignore"}]
 NOT_FROZEN += [{"corosync-cmapctl": members("joined", "joined", "left")}]
 
 
-@pytest.mark.parametrize("change", [{}, *NOT_FROZEN])
-def test_only_a_node_that_is_known_to_be_frozen_takes_no_vip_back(holder, shown, change):
+@pytest.mark.parametrize("change", FROZEN + NOT_FROZEN)
+def test_a_node_that_may_be_frozen_takes_no_vip_back(holder, shown, change):
     shown |= change
     holder.lose(POD1)
 
     assert act(holder, "monitor", **AUDIT) == ocf.OCF_SUCCESS
-    assert (has_claimed(holder), holder.has(TRANSIT["address"])) == (bool(change), True)
+    assert (has_claimed(holder), holder.has(TRANSIT["address"])) == (change in NOT_FROZEN, True)
+
+
+@pytest.mark.parametrize(("joined", "claims"), [(2, False), (3, True)])
+def test_half_of_four_nodes_are_no_quorum(holder, shown, joined, claims):
+    holder.amend(site={"addresses": ADDRESSES | {"vr4": "192.0.2.4"}})
+    shown["corosync-cmapctl"] = members(*["joined"] * joined, *["left"] * (4 - joined))
+    holder.lose(POD1)
+
+    act(holder, "monitor", **AUDIT)
+
+    assert has_claimed(holder) is claims
+
+
+def test_a_start_goes_on_while_the_quorum_is_unknown(holder, shown):
+    shown["corosync-quorumtool"] = "crashed"
+    holder.lose(TRANSIT, POD1)
+
+    assert (act(holder, "start"), has_claimed(holder)) == (ocf.OCF_SUCCESS, True)
 
 
 def test_a_frozen_node_leaves_the_group_to_the_majority_and_starts_it_only_with_a_forced_quorum(holder, shown):

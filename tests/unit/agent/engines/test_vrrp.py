@@ -9,10 +9,12 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from cloudvip.base.generation import Generation
 from cloudvip.base.model import Outcome, Presence, Result
 from cloudvip.clouds.driver import Location
 from cloudvip.core.adopt import adopt
 from cloudvip.core.locations import ClaimLocations
+from cloudvip.core.peer_generations import remember_generations
 from cloudvip.engines.keepalived import fault, ping
 from cloudvip.engines.keepalived.adverts import Adverts
 from cloudvip.engines.keepalived.config import name_interfaces
@@ -288,6 +290,20 @@ def test_the_survivor_of_a_split_announces_its_vips_at_once(bench: Bench) -> Non
     assert driver.told == [0.0]
 
 
+@pytest.mark.parametrize("has_seen_rival", [True, False])
+def test_a_master_claims_again_while_the_api_shows_nothing_only_after_a_second_master(bench, has_seen_rival):
+    worker = VrrpWorker(bench.mover, "main")
+    worker.promote()
+    work(bench, worker, 100)
+    bench.cloud.faults.append(Fault("GET", "", 500, count=1000))
+    bench.cloud.calls.clear()
+
+    worker.contest(has_seen_rival)
+    work(bench, worker, 20)
+
+    assert any(call.method == "PUT" for call in bench.cloud.calls) is has_seen_rival
+
+
 def test_a_master_that_released_its_vips_to_a_second_master_claims_them_again_only_after_that_one_dies(
     bench: Bench,
 ) -> None:
@@ -376,16 +392,15 @@ def test_a_master_without_adverts_from_peers_claims_as_soon_as_the_holder_has_re
     assert bench.has(POD1["address"])
 
 
-@pytest.mark.parametrize(
-    ("holders", "outdated"), [(["n2"], {}), (["n2"] * 20, {"n2": True})], ids=["a move", "out of date"]
-)
+@pytest.mark.parametrize(("holders", "outdated"), [(["n2"], False), (["n2"] * 20, True)], ids=["a move", "out of date"])
 def test_a_newly_started_master_claims_the_vips_from_a_peer_that_is_leaving_or_has_an_old_configuration(
     bench, monkeypatch, holders, outdated
 ):
     bench.share()
     answers = iter(holders)
     monkeypatch.setattr(bench.mover, "taken_by", lambda _: next(answers, ""))
-    bench.state.write("outdated-peers", outdated)
+    bench.amend(generation={"number": 2, "digest": "new"})
+    remember_generations(bench.mover, {"n2": Generation(1, "old") if outdated else Generation(2, "new")})
     worker = VrrpWorker(bench.mover, "main")
     worker.promote(alone=True)
     worker.step()

@@ -21,11 +21,13 @@ FINDING, FLAW = "has doctor's finding", "has the flaw"
 SILENT = (NO_HEALTH, FROZEN_HEALTH, SLOW_HEALTH)
 _SUBJECTS = {
     DAMAGED: ("", "{", "[1]"),
-    COMMAND: ("ip", "systemd-run", "crm_node", "crm_mon", "attrd_updater", "cibadmin"),
-    FINDING: ("failure", "defect", "timeout", "port", "routing"),
-    FLAW: ("stale", "behind", "unsynced", "failed", "suspect", "flapping", "unproven"),
+    COMMAND: ("ip", "systemd-run", "crm_node", "crm_mon", "attrd_updater", "cibadmin", "corosync-cmapctl"),
+    FINDING: ("failure", "defect", "timeout"),
+    FLAW: ("behind", "unsynced", "failed", "suspect", "flapping", "unproven"),
 }
 _DEFECTS = (*SILENT, NO_HEALTH, FULL, FULL, READ_ONLY, KEEPS_RUN, CLOCK, CLOCK, OLD_FAILURE, *_SUBJECTS, *_SUBJECTS)
+# Defects that cost some clients while their node has the VIP.
+COSTLY = (CLOSED_PORT, NO_FORWARDING, MISSED)
 # The clients of each VIP: of one port that a firewall may close, of the other ports, and of the networks behind it.
 OF_PORT, OF_OTHER_PORTS, ROUTED = CLIENTS = "the clients of the port", "the other clients", "the customers"
 # The interface that carries the heartbeat and the calls of the API.
@@ -95,7 +97,8 @@ def vip(interface, host=4, group="main"):
 
 def draw(seed):
     rng = random.Random(seed)
-    nodes, interfaces = ("n1", "n2", "n3")[: rng.randint(2, 3)], rng.randint(1, 4)
+    nodes = ("n1", "n2", "n3", "n4")[: rng.choice((2, 2, 3, 3, 4))]
+    interfaces = rng.randint(1, 4)
     names = ("main", "other")[: rng.choice((1, 1, 2))]
     # The first interface of some clusters has no VIP.
     first = int(interfaces > 1 and rng.random() < 0.2)
@@ -110,9 +113,31 @@ def draw(seed):
     order = [times[0], *rng.sample(times[1:], len(times) - 1)]
     spans = sorted(sorted(order[index : index + 2]) for index in range(0, len(order), 2))
     faults = tuple(_fault(rng, nodes, vips, cloud, *span) for span in spans)
+    if rng.random() < 0.1:
+        faults = _split_with_a_death(rng, nodes, times[0])
     served = tuple(name for name in names if rng.random() < 0.4)
     defects = tuple(_defect(rng, nodes, times) for _ in range(rng.choice((0, 1, 1, 2, 3))))
-    return Case(nodes, vips, faults, served, cloud, defects)
+    for _ in range(rng.choice((0, 0, 1, 1, 2))):
+        defects += _costly_defects(rng, nodes, vips, times)
+    return Case(nodes, vips, faults, served, cloud, defects, rng.choice((1, 5, 20)))
+
+
+def _split_with_a_death(rng, nodes, since):
+    """Draw a split that cuts the first holder off, and ends after another node has died."""
+    death = since + rng.choice((5, 10, 25))
+    end = death + rng.choice((0.5, 3, 10))
+    return Fault(SPLIT, nodes[:1], since, end), Fault(DEAD, (rng.choice(nodes[1:3]),), death, end + LONG)
+
+
+def _costly_defects(rng, nodes, vips, times):
+    kind, target = rng.choice(COSTLY), rng.choice(vips)
+    standbys = rng.choice((nodes[1:], nodes[1:2], nodes[-1:]))
+    until = rng.choice((math.inf, math.inf, rng.choice(times) + 1))
+    if kind != MISSED:
+        return (Fault(kind, rng.choice((standbys, standbys, nodes)), EARLIER, until, target.address),)
+    # The change has concerned the customers, and may have added a VIP to a group.
+    is_addable = sum(each.group == target.group for each in vips) > 1 and target is vips[-1]
+    return tuple(Fault(MISSED, standbys, 0, until, subject) for subject in ("", target.address)[: 1 + is_addable])
 
 
 def _defect(rng, nodes, times):

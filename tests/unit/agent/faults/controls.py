@@ -8,7 +8,7 @@ from cloudvip.policy.decision import MoveDecision
 
 def always_stay(cluster):
     """A holder never gives a group up. The engine still replaces one that is dead, or whose check or service fails."""
-    _replace(cluster, lambda *_, **__: "", lambda _: MoveDecision())
+    _replace(cluster, lambda *_, **__: "", lambda *_: MoveDecision())
 
 
 def always_leave(cluster):
@@ -23,11 +23,10 @@ def always_leave(cluster):
             node.record(claim.group).change(trouble="a VIP has failed", lingers=True)
         return "a VIP has failed" if new else ""
 
-    def decide(situation):
-        node = cluster.current()
-        has_defect = set(situation.own.defects()) - set(situation.own.failed)
-        has_left = any(event.get("event") == "released" for event in node.state.events)
-        is_due = has_defect and not has_left and situation.steady[node.name] >= situation.grace
+    def decide(situation, limits):
+        has_defect = any(not loss.is_total for loss in situation.holder.defects)
+        has_left = any(event.get("event") == "released" for event in cluster.current().state.events)
+        is_due = has_defect and not has_left and limits.is_steady(limits.holder)
         return MoveDecision(RECOVERY, "a defect", list(situation.peers)) if is_due else MoveDecision()
 
     _replace(cluster, why_to_give_up, decide)

@@ -4,6 +4,7 @@ import random
 from types import SimpleNamespace
 
 from cloudvip.base.findings import defect, failure
+from cloudvip.base.fitness import Loss
 from cloudvip.base.netdev import NetdevError
 from cloudvip.base.process import ProcessError, TimedOutError
 from cloudvip.core.evidence import OF_SERVICE, record_evidence
@@ -96,19 +97,14 @@ class Machinery:
             yield defect("something", "is not as it should be", "repair it")
         if node.has(cases.FINDING, subject="timeout"):
             yield failure("something", "does not answer", "wait")._replace(kind=UNKNOWN)
-        if node.has(cases.FINDING, subject="port"):
-            examined.closed_ports.update({name: {"tcp/9100"} for name in examined.config.groups})
-            yield examined.cannot_serve((), failure("firewall", "closes tcp/9100", "open it"))
         for name, group in examined.config.groups.items():
             for vip in group.vips:
                 if node.has(cases.CLOSED_PORT, subject=vip.address):
-                    examined.closed_ports.setdefault(name, set()).add(f"443 of {vip.address}")
+                    examined.closed_ports.add(Loss(vip.address, "port 443"))
                     closed = failure("firewall", f"closes port 443 of {vip.address}", "open it")
                     yield closed._replace(kind=UNSERVED, groups=(name,))
                 if node.has(cases.NO_FORWARDING, subject=vip.address):
                     yield examined.cannot_serve([vip], failure("routing", "lacks a route", "add it"))
-        if node.has(cases.FINDING, subject="routing"):
-            yield examined.cannot_serve(examined.vips, failure("routing", "lacks a route", "add it"))
 
     def _fitness(self, *arguments):
         node = self._cluster.current()

@@ -23,10 +23,11 @@ _IP = 0.004
 
 
 class Socket:
-    """A netlink socket, or a raw one that is connected to `peer`."""
+    """A netlink socket, a raw one that is connected to `peer`, or the end of a pair that sends to `twin`."""
 
     def __init__(self, node, peer=None):
         self._node, self.peer, self.groups, self.queue = node, peer, 0, []
+        self.twin = None
         self.unit = node.cluster.simulation.process.unit
         node.sockets.append(self)
 
@@ -42,7 +43,9 @@ class Socket:
         self._node.sockets = [each for each in self._node.sockets if each is not self]
 
     def send(self, message, _flags):
-        if self._node.hears(self.peer):
+        if self.twin:
+            self._node.receive(lambda each: each is self.twin, message)
+        elif self._node.hears(self.peer):
             # The reader skips an IP header.
             self.peer.receive(lambda each: each.peer is self._node, b"\x45" + bytes(19) + message)
 
@@ -227,4 +230,11 @@ class Node(Log):
 
 def netlink_module(current):
     """Return a stand-in for the module `socket`. current: returns the calling process's node."""
-    return SimpleNamespace(socket=lambda *_: Socket(current()), AF_NETLINK=0, SOCK_RAW=0, SOL_SOCKET=0)
+
+    def socketpair():
+        reader, writer = Socket(current()), Socket(current())
+        writer.twin = reader
+        return reader, writer
+
+    constants = dict.fromkeys(("AF_NETLINK", "SOCK_RAW", "SOL_SOCKET", "MSG_DONTWAIT"), 0)
+    return SimpleNamespace(socket=lambda *_: Socket(current()), socketpair=socketpair, **constants)

@@ -45,7 +45,7 @@ class Pacemaker:
         model = {"groups": [{"name": "main", "preferred_node": None}]}
         self._operations = resources.pacemaker_resources(model, {"main": "r1"})["resources"][0]["operations"]
         self._resources, self._attributes, self._members, self._joins = {}, {}, {}, Counter()
-        self._pinned, self._failures = {}, []
+        self._pinned, self._failures, self._rings = {}, [], Counter()
         for command in ("attrd_updater", "crm_node", "corosync-cmapctl", "crm_mon", "cibadmin"):
             cluster.commands[command] = getattr(self, "_" + command.replace("-", "_"))
         case = cluster.case
@@ -53,6 +53,7 @@ class Pacemaker:
         self._policy = resources.no_quorum_policy(model, False)
         cluster.commands["crm_attribute"] = lambda *_: self._policy.encode()
         cluster.patch("base.process.run_unchecked", self._votes)
+        cluster.patch("engines.pacemaker.ocf._membership", lambda: str(self._rings[cluster.current()]))
 
     def boot(self, node):
         def join():
@@ -75,6 +76,7 @@ class Pacemaker:
         members = {node: [each for each in running if each is node or node.hears(each)] for node in running}
         for node in running:
             self._joins.update((node, peer) for peer in members[node] if peer not in self._members.get(node, ()))
+        self._rings.update(node for node in running if members[node] != self._members.get(node))
         self._members = members
         self._reschedule()
 

@@ -38,12 +38,18 @@ FAILOVERS = {
     "keepalived": {"link": 0.75, FIRST: 1.95, CHECK: 3.75, DEAD: 1.95},
     "pacemaker": {"link": 6.2, FIRST: 2.95, CHECK: 11.4, DEAD: 2.95},
 }
-_SERVICE_START = 1.1
+# A lost link may take one question to the API longer. A service is polled for after its start.
+_QUESTION, _POLL = 0.1, 0.1
+# The seconds that a planned move may cost, without the start of a service.
+_PLANNED_MOVE = 1.5
+# After a split has ended, the VIPs of a node that has died on its other side are claimed within this time.
+REJOINED_WITHIN = 15
+# The seconds for which the cloud's refusal counts.
+REMEMBERED = 600
 # The longest turn that fails; the longest wait for a peer that is silent; the least mean of turns that serve nothing.
 TURN, _ASKING, _PACE = 60, 2, 25
 # The defects that may hide from a holder what has become of a peer, or keep it from making a planned move.
 _HIDING = (*SILENT, COMMAND, cases.DAMAGED, cases.READ_ONLY)
-_DOUBTS = ("routing", "crm_mon")
 _SHOWN = 90
 
 
@@ -64,6 +70,8 @@ def play(case, engine, monkeypatch, directory):
             if ended - began >= LONG - 0.01:
                 after(ended - 0.01, partial(report, _served, began))
                 after(ended - 30, lambda: cluster.simulation.spawn("", partial(report, _honest)))
+        for split in (fault for fault in case.faults if fault.kind == SPLIT):
+            after(split.until + REJOINED_WITHIN, partial(report, _rejoined, split))
         vetoes = {group: _NoVeto(group) for group in case.groups}
         for at in range(int(phases[0][0]), int(phases[-1][1]), 2):
             after(at, lambda: [report(each.check) for each in vetoes.values()])
@@ -95,9 +103,10 @@ def _is_split(cluster):
 def _has_died_in_a_split(cluster):
     """Return whether a node is off that may have won a fight for a group. Its peers cannot tell that it has died."""
     splits = [fault for fault in cluster.case.faults if fault.kind == SPLIT]
-    return any(
-        each.since + 20 < off.since <= each.until for each in splits for off in cluster.faults if off.kind == DEAD
-    )
+    # In a pair, no third node can tell the survivor that the split has ended.
+    fight = 0 if len(cluster.nodes) == 2 else 20
+    deaths = [fault.since for fault in cluster.faults if fault.kind == DEAD]
+    return any(split.since + fight < death <= split.until for split in splits for death in deaths)
 
 
 def _lacks_heartbeat(cluster, node, group):
@@ -112,9 +121,8 @@ def _usable(cluster):
 
 
 def _may_be_held_down(cluster):
-    return (any(fault.kind == SPLIT for fault in cluster.faults) and _is_split(cluster)) or _has_died_in_a_split(
-        cluster
-    )
+    is_in_split = any(fault.kind == SPLIT for fault in cluster.faults) and _is_split(cluster)
+    return is_in_split or _has_died_in_a_split(cluster)
 
 
 def _has_defect(cluster, nodes, since, kinds, subject=None):
@@ -165,34 +173,73 @@ def _could_serve(cluster, node, vip):
     is_addable = vip.address in node.addresses[vip.interface] or not node.has(NO_ADDRESS, subject=vip.address)
     # Only a read shows that a deleted VIP exists again.
     is_unseen = node.has(cases.API_SLOW) and cluster.has_had(node, 0, [DELETED], vip.address)
-    return not is_unseen and node.has_link(vip.interface) and is_addable and cluster.network.can_deliver(vip, node)
+    is_known = not node.has(cases.MISSED, subject=vip.address) and not is_unseen
+    return is_known and node.has_link(vip.interface) and is_addable and cluster.network.can_deliver(vip, node)
 
 
 def _cannot_know(cluster, node, vip):
-    """Return whether only another turn would show that a standby can serve a VIP now, which would not be calm."""
+    """Return whether only another try would show that a standby can serve a VIP now, and that try is not due."""
     turn = max((at for at, name in cluster.turns[vip.group] if name == node.name), default=-1)
     refusals = (f for f in cluster.case.faults if f.kind in (REFUSED, NO_ADDRESS) and f.subject == vip.address)
-    has_tried = any(node.name in each.nodes and 0 <= turn < each.until for each in refusals)
+    was_refused = any(node.name in each.nodes and 0 <= turn < each.until for each in refusals)
+    released_at = min((at for at, _name in cluster.turns[vip.group] if at > turn), default=turn)
+    is_remembered = was_refused and cluster.simulation.now < released_at + REMEMBERED + RESTS_WITHIN
     is_doubtful = _has_defect(cluster, cluster.nodes, 0, _HIDING) or cluster.has_had(node, 0, [cases.OLD_FAILURE])
-    is_doubtful = is_doubtful or node.has(cases.FINDING, subject="routing")
-    return has_tried or is_doubtful or node.has(API_LOSES, cases.API_SLOW) or vip.address in cluster.network.unnoticed
+    is_unconfirmed = node.has(API_LOSES, cases.API_SLOW) or vip.address in cluster.network.unnoticed
+    return is_remembered or is_doubtful or is_unconfirmed
+
+
+def _may_give_way(cluster, holders, node):
+    """Return whether the manual promises a voluntary move: the target passes doctor, and the API answers both."""
+    passes_doctor = not cluster.has_had(node, 0, [cases.FINDING, cases.MISSED, REFUSED, DELETED, *LINKS])
+    has_api = not _has_defect(cluster, [node, *holders], 0, OF_API)
+    return passes_doctor and has_api and not _has_defect(cluster, cluster.nodes, 0, (*_HIDING, cases.OLD_FAILURE))
 
 
 def _served(cluster, began):
-    """The holder serves every VIP that it can, and no usable node could serve those and more."""
+    """The holder serves all clients that it can, and no usable node could serve those and more."""
     if _may_be_held_down(cluster) or _has_forgotten(cluster):
         return
     for group, vips in cluster.case.groups.items():
         holders = [node for node in cluster.holders(group) if node.has_link(FIRST)]
-        served = {vip for vip in vips if (_up_since(cluster, vip) or began + LONG) < began + RESTS_WITHIN}
+        clients = set(itertools.product(vips, cases.CLIENTS))
+        served = {each for each in clients if _is_served_since(cluster.clients[each], began + RESTS_WITHIN)}
         # With keepalived, a holder releases when it has heard the next one.
         if len(holders) > 1 and cluster.turns[group][-1][0] < cluster.simulation.now - 1:
             yield f"Safe: {group} has two holders"
         for node in _usable(cluster) if len(cluster.holders(group)) == len(holders) else ():
-            could = {vip for vip in vips if _could_serve(cluster, node, vip)}
-            could -= {vip for vip in vips if node not in holders and _cannot_know(cluster, node, vip)} - served
-            if could > served or (node in holders and could - served):
-                yield f"Served: {node.name} could serve {', '.join(sorted(vip.address for vip in could - served))} too"
+            could = {
+                (vip, kind) for vip, kind in clients if _could_serve(cluster, node, vip) and node.admits(vip, kind)
+            }
+            gain = could - served
+            if node not in holders:
+                gain = _owed_gain(cluster, holders, node, gain, served) if could > served else set()
+            if gain:
+                names = ", ".join(sorted(f"{kind} of {vip.address}" for vip, kind in gain))
+                yield f"Served: {node.name} could serve {names} too"
+
+
+def _is_served_since(changes, time):
+    at, is_up = changes[-1]
+    return is_up and at < time
+
+
+def _owed_gain(cluster, holders, standby, gain, served):
+    """Return the part of a standby's gain for which invariant 15 owes it the group."""
+    gain = {(vip, kind) for vip, kind in gain if not _cannot_know(cluster, standby, vip)}
+    if served and standby.missed_changes() and not all(each.missed_changes() for each in holders):
+        return set()
+    brings_a_vip_back = any(kind == cases.OF_OTHER_PORTS for _vip, kind in gain)
+    return gain if brings_a_vip_back or _may_give_way(cluster, holders, standby) else set()
+
+
+def _rejoined(cluster, split):
+    """When a split ends, the cloud soon delivers to a living node, although the other side's holder has died."""
+    case = cluster.case
+    has_only_deaths = all(each.kind == DEAD and each.since < split.until for each in case.faults if each is not split)
+    reunited = {node.name in split.nodes for node in _usable(cluster)} == {True, False}
+    if has_only_deaths and reunited and not _has_defect(cluster, cluster.nodes, 0, (*_HIDING, cases.MISSED)):
+        yield from (f"Rejoined: {vip.address} does not answer" for vip in case.vips if not cluster.answerer(vip))
 
 
 def _calm(cluster, began):
@@ -200,9 +247,7 @@ def _calm(cluster, began):
     for group, turns in cluster.turns.items() if not _is_split(cluster) else ():
         recent = [(at, name) for at, name in turns if at > began]
         # Giving way has a budget of its own, and each attempt may begin another round of turns.
-        gives_way = any(
-            _has_defect(cluster, cluster.nodes, began, [cases.FINDING], each) for each in ("routing", "port")
-        )
+        gives_way = _has_defect(cluster, cluster.nodes, began, cases.COSTLY)
         is_exempt = _has_forgotten(cluster) or (gives_way and _has_defect(cluster, cluster.nodes, began, OF_API))
         costly = [(at, name) for at, name in recent if _was_served(cluster, group, at) and not is_exempt]
         names = [name for _at, name in costly]
@@ -245,12 +290,14 @@ def failover(cluster):
         is_lost = all(vip.interface == fault.subject for vip in vips)
         # A remembered failure, or a defect that would cost the other VIPs, may keep a group that serves a part.
         may_stay = _has_defect(cluster, cluster.nodes, 0, [cases.OLD_FAILURE]) and group in case.served
-        may_stay |= any(_has_defect(cluster, cluster.nodes, 0, [COMMAND, cases.FINDING], each) for each in _DOUBTS)
+        may_stay |= _has_defect(cluster, cluster.nodes, 0, [COMMAND], "crm_mon")
+        may_stay |= _has_defect(cluster, cluster.nodes, 0, cases.COSTLY)
+        is_hit &= not any(_has_defect(cluster, cluster.nodes, 0, [cases.MISSED], vip.address) for vip in vips)
         is_hit &= kind != "link" or is_lost or not may_stay
-        if fault.nodes == (holder,) and is_hit and end - fault.since >= 20:
+        if fault.nodes == (holder,) and is_hit and end - fault.since >= 20 + case.start_seconds:
             changes = [[each for each in cluster.answers[vip] if each[0] < end][-1] for vip in vips]
             back = max(at if is_up else end for at, is_up in changes)
-            yield kind, back - fault.since - _SERVICE_START * (group in case.served)
+            yield kind, back - fault.since - (case.start_seconds + _POLL) * (group in case.served)
 
 
 def _first_fault(cluster):
@@ -260,13 +307,29 @@ def _first_fault(cluster):
         return
     is_hidden = _has_defect(cluster, nodes, 0, _HIDING)
     for kind, seconds in failover(cluster):
-        if seconds > 1.1 * FAILOVERS[cluster.engine.name][kind] + _ASKING * is_hidden:
+        if seconds > 1.1 * FAILOVERS[cluster.engine.name][kind] + _QUESTION * (kind == "link") + _ASKING * is_hidden:
             yield f"Fast: the failover has taken {seconds:.2f} s"
+    if not is_hidden:
+        yield from _stake(cluster)
     is_shared = fault.nodes == cluster.case.nodes and fault.kind in (*LINKS, NO_ADDRESS, REFUSED, DELETED, *OF_API)
     for vip in cluster.case.vips if is_shared and fault.subject != FIRST and not is_hidden else ():
         is_hit = vip.interface == fault.subject or (fault.kind, fault.subject) == (DELETED, vip.address)
         if not is_hit and (_up_since(cluster, vip) or fault.since) >= fault.since:
             yield f"Calm: {vip.address} has lost packets"
+
+
+def _stake(cluster):
+    """A holder's lost link costs the clients of its other links no more than one planned move."""
+    case = cluster.case
+    fault, end = case.faults[0], _end_of_first_fault(case)
+    is_changing = any(fault.since - 10 < at < end for each in case.defects for at in (each.since, each.until))
+    if fault.kind not in LINKS or fault.subject == FIRST or is_changing:
+        return
+    for (vip, kind), changes in cluster.clients.items():
+        was_served = [is_up for at, is_up in changes if at < fault.since][-1]
+        move = _PLANNED_MOVE + case.start_seconds * (vip.group in case.served)
+        if was_served and vip.interface != fault.subject and seconds_lost(changes, fault.since, end) > move:
+            yield f"Stake: {kind} of {vip.address} have lost more than a move"
 
 
 def seconds_lost(changes, since, until):

@@ -150,11 +150,11 @@ class SteppedCluster(Cluster):
         for name, fake in (("publish", record), ("cached", heard)):
             self.patch(f"engines.{self.engine.name}.exchange.{exchange.__name__}.{name}", fake)
 
-    def _move(self, mover, config, steerings, ended):
+    def _move(self, mover, config, steerings, ended, **options):
         for group in steerings:
             self.moves[group].append(self.simulation.now)
         if self.random.random() >= self.failing_moves:
-            return move(mover, config, steerings, ended)
+            return move(mover, config, steerings, ended, **options)
         return [ended(SimpleNamespace(group=group, failure="503", result="503")) for group in steerings]
 
     def configure(self, **settings):

@@ -8,7 +8,7 @@ from tests.unit.agent.faults import cases
 from tests.unit.agent.faults.cases import EARLIER, LONG, START, Case, Fault, draw, vip
 from tests.unit.agent.faults.keepalived import Keepalived
 from tests.unit.agent.faults.pacemaker import Pacemaker
-from tests.unit.agent.faults.properties import check, play
+from tests.unit.agent.faults.properties import REMEMBERED, check, play, seconds_lost
 from tests.unit.agent.supervision.examples import drawn
 
 ALL, ROUTED = ("n1", "n2", "n3"), (vip(0), vip(1), vip(2))
@@ -57,9 +57,9 @@ def refused_standbys(for_a_while, for_good):
 ONE, SEVERAL = (vip(1),), (vip(0), vip(1))
 SECOND_DEFECTS = {
     "an-old-failure-of-a-service": broken_pair(ONE, defect(cases.OLD_FAILURE), served=("main",)),
-    "a-stale-standby": broken_pair(SEVERAL, defect(cases.FLAW, ("n2",), "stale")),
+    "a-stale-standby-while-nothing-is-served": broken_pair(ONE, Fault(cases.MISSED, ("n2",), 0, math.inf)),
     "an-unfit-standby": broken_pair(SEVERAL, defect(cases.FINDING, ("n2",), "failure")),
-    "a-closed-port": broken_pair(SEVERAL, defect(cases.FINDING, ("n2",), "port")),
+    "a-closed-port-of-the-failed-vip": broken_pair(SEVERAL, defect(cases.CLOSED_PORT, ("n2",), vip(1).address)),
     "a-stopped-health-service": broken_pair(SEVERAL, defect(cases.NO_HEALTH)),
     "no-health-service-since-the-boot": broken_pair(SEVERAL, Fault(cases.NO_HEALTH, ("n2",), 0, math.inf)),
     "a-busy-health-service": broken_pair(SEVERAL, defect(cases.SLOW_HEALTH)),
@@ -198,6 +198,33 @@ def test_a_group_stays_when_a_deleted_vip_loses_its_link(engine, monkeypatch, tm
     )
 
     assert len(play(Case(ALL[:2], SEVERAL, faults), engine, monkeypatch, tmp_path).turns["main"]) == 1
+
+
+@engines
+def test_a_holder_without_the_api_hands_over_when_its_peer_gets_well(engine, monkeypatch, tmp_path):
+    defects = defect(cases.API_DOWN, ("n1",)), Fault(cases.NO_CARRIER, ("n2",), EARLIER, START + 40, "eth1")
+    cluster = play(broken_pair(SEVERAL, *defects), engine, monkeypatch, tmp_path)
+
+    assert seconds_lost(cluster.answers[vip(1)], START, LATER) < 70
+
+
+@engines
+def test_a_peer_that_the_cloud_has_once_refused_gets_another_try_after_ten_minutes(engine, monkeypatch, tmp_path):
+    faults = (
+        Fault(cases.NO_CARRIER, ("n1",), START, START + 900, "eth1"),
+        *(Fault(cases.REFUSED, ("n2",), START, START + 90, each.address, 400) for each in SEVERAL),
+    )
+    cluster = play(Case(ALL[:2], SEVERAL, faults), engine, monkeypatch, tmp_path)
+
+    assert REMEMBERED < seconds_lost(cluster.answers[vip(1)], START, START + 900) < REMEMBERED + 120
+
+
+@engines
+def test_a_try_that_costs_a_served_vip_is_given_back_and_not_repeated(engine, monkeypatch, tmp_path):
+    case = broken_pair(SEVERAL, defect(cases.REFUSED, ("n2",), vip(0).address, 400))
+    turns = play(case, engine, monkeypatch, tmp_path).turns["main"]
+
+    assert [name for at, name in turns if at < LATER] == ["n1", "n2", "n1"]
 
 
 @engines

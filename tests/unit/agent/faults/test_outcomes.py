@@ -5,7 +5,7 @@ import random
 
 import pytest
 
-from tests.unit.agent.faults.outcomes import ROWS, line_of, stored_lines
+from tests.unit.agent.faults.outcomes import ROWS, WORSE, line_of, stored_lines
 
 _IN_CI = set(random.Random(0).sample(ROWS, 20))
 
@@ -22,3 +22,7 @@ def _case(row):
 @pytest.mark.parametrize("row", [_case(row) for row in ROWS])
 def test_a_row_has_its_stored_outcome(row):
     assert line_of(row) == stored_lines()[ROWS.index(row)]
+
+
+def test_no_row_is_worse_than_a_control_without_a_reason():
+    assert [line for line in stored_lines() if WORSE in line] == []

@@ -10,9 +10,9 @@ from cloudvip.base.model import Presence
 from cloudvip.clouds.driver import Location, unknown_location
 from cloudvip.engines.exchange import HealthMessage
 from cloudvip.engines.pacemaker.exchange import AttributeHealthExchange
-from cloudvip.policy.turns import ask_api
 
 from tests.unit.agent.engines.test_retries import MOVED, STATUS
+from tests.unit.agent.fakes import ask_about_failed_claim
 
 
 @pytest.mark.parametrize(
@@ -32,7 +32,7 @@ def test_a_permission_error_from_the_cloud_is_not_taken_for_an_outage_that_clear
 
     for place in (unknown_location(CloudError(kind, "no")), Location(Presence.ELSEWHERE)):
         monkeypatch.setattr(mover, "cloud", Mock(**{"return_value.holders.return_value": {"vip": place}}))
-        ask_api(mover, mover.config(), "main")
+        ask_about_failed_claim(mover)
 
     assert bool(mover.record("main").read().problem) is is_kept
 

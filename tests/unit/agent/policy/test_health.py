@@ -8,7 +8,7 @@ from unittest.mock import Mock
 import pytest
 from cloudvip.base.config import ConfigError
 from cloudvip.base.findings import failure
-from cloudvip.base.fitness import UNCERTAIN, Fitness
+from cloudvip.base.fitness import NO_LINK, UNCERTAIN, Fitness, losses_of
 from cloudvip.base.model import Group, Vip
 from cloudvip.base.move_kinds import GIVING_WAY
 from cloudvip.base.netdev import Netdev
@@ -26,7 +26,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from tests.unit.agent.fakes import POD1, status
-from tests.unit.agent.faults.cases import API_DOWN, DEAD
+from tests.unit.agent.faults.cases import API_DOWN, DEAD, NO_CARRIER
 from tests.unit.agent.faults.steps import A, B
 
 WELL = HealthMessage("r1", {"main": Fitness()})
@@ -179,6 +179,16 @@ def test_a_vip_group_stuck_on_a_faulty_node_sends_one_event_and_is_reported_unti
     assert not pair.n1.call(staying.is_stuck, "main")
 
 
+def test_the_status_and_the_journal_say_why_a_holder_with_a_failed_vip_keeps_its_group(pair):
+    pair.n2.unserved = {A}
+    pair.n1.suffer(NO_CARRIER, "eth1")
+    pair.run(15)
+
+    reason = f"n2 would lose the networks behind {A}"
+    assert pair.n1.call(status)["groups"]["main"]["stays_because"] == reason
+    assert f"main stays on this node: {reason}" in [text for _at, _node, text in pair.simulation.history]
+
+
 def test_status_and_metrics_show_a_vip_group_that_is_stuck_on_a_faulty_node(bench):
     bench.mover.claim("main", 50)
     bench.state.write("decision-main", {"kind": GIVING_WAY, "reason": "too often", "is_stuck": True})
@@ -194,7 +204,7 @@ def test_interfaces_that_cannot_be_read_in_time_are_unknown(bench):
     mover, config = bench.mover, bench.mover.config()
     found = fitness.fitness_of(mover, config, Mock(), fitness.probe(mover, config))["main"]
 
-    assert (found.flaws, found.unserved) == ((UNCERTAIN,), ())
+    assert (found.flaws, found.losses) == ((UNCERTAIN,), set())
     assert [r["kind"] for r in status(bench.mover)["reasons"] if r["text"].startswith("interfaces")] == ["unknown"]
 
 
@@ -321,7 +331,8 @@ def test_a_health_probe_that_times_out_leaves_a_standby_s_election_priority_unch
 @given(st.integers(0, 400), st.integers(0, 9), st.binary(max_size=9))
 def test_a_damaged_health_message_decodes_to_a_message_or_none(at, length, instead):
     said = WELL._replace(
-        fitness={"main": Fitness(("degraded",), "why", (A,))}, moves=(VoluntaryMove("main", 1, "n1", 60),)
+        fitness={"main": Fitness(("degraded",), "why", losses_of([A], NO_LINK))},
+        moves=(VoluntaryMove("main", 1, "n1", 60),),
     )
     message = said.encode()
 
@@ -329,12 +340,12 @@ def test_a_damaged_health_message_decodes_to_a_message_or_none(at, length, inste
     assert isinstance(decode(message[:at] + instead + message[at + length :]), HealthMessage | None)
 
 
-def test_an_active_node_with_an_old_configuration_hands_over_within_a_minute_to_a_peer_that_just_failed(pair):
+def test_an_active_node_with_an_old_configuration_hands_over_a_missed_vip_to_a_peer_that_just_failed(pair):
     pair.configure(generation={"number": 1, "digest": "old"})
     pair.n2.configure(ADDED, generation={"number": 2, "digest": "new"})
     pair.n2.call(lambda mover: mover.failures("main").count("a health check"))
 
-    assert (pair.run(40), pair.run(20)) == ("n1", "n2")
+    assert pair.run(40) == "n2"
     assert pair.n2.call(lambda mover: mover.state.hints("main").get("flaps_on_peer")) is None
 
 
@@ -375,11 +386,9 @@ def test_the_health_service_waits_for_a_missing_configuration_to_return_before_i
 
 def test_the_unserved_vips_of_a_large_pod_take_little_room_in_a_health_message():
     vips = tuple(Vip("v", f"10.0.{pod}.{host}", 24, "eth", "") for pod in (1, 2, 10) for host in range(4, 64))
-    groups, unserved = (
-        {"main": Group("main", "r", vips)},
-        sorted([*(v.address for v in vips[:60]), "10.0.2.9", "tcp/80"]),
-    )
-    sent = HealthMessage("r", {"main": Fitness(unserved=tuple(unserved))})
+    groups = {"main": Group("main", "r", vips)}
+    losses = losses_of((vip.address for vip in vips[:60]), NO_LINK) | losses_of(["10.0.2.9"], "port tcp/80")
+    sent = HealthMessage("r", {"main": Fitness(losses=losses)})
 
     assert decode(sent.encode(groups), groups).fitness == sent.fitness
     assert len(sent.encode(groups)) < 500

@@ -142,7 +142,7 @@ def test_a_vip_group_moves_only_to_a_node_whose_firewall_closes_no_more_of_its_p
     none, only_80, only_443, both = (fitness(*opened)["main"] for opened in ([], [80], [443], [80, 443]))
 
     assert (none.flaws, both.flaws, fitness()["plain"].flaws) == ((DEGRADED,), (), ())
-    assert both.defects() < only_80.defects() < none.defects()
+    assert both.defects < only_80.defects < none.defects
     assert accepts(only_80, only_80)
     assert not accepts(none, only_80)
     assert not accepts(only_443, only_80)

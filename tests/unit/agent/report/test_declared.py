@@ -87,4 +87,4 @@ def test_a_full_conntrack_table_makes_a_standby_router_unfit_but_not_the_holder(
     verdict = NodeVerdict(doctor(router.mover))
 
     assert (verdict.would_take_over, verdict.exit_status) == (is_fit, 1)
-    assert (not probe(router.mover, router.mover.config()).unserved) is is_fit
+    assert (not probe(router.mover, router.mover.config()).partial_losses) is is_fit

@@ -6,7 +6,7 @@ from types import SimpleNamespace
 
 import pytest
 from cloudvip.base.findings import Level
-from cloudvip.base.fitness import DEGRADED
+from cloudvip.base.fitness import DEGRADED, NO_FORWARDING
 from cloudvip.policy.fitness import fitness_of, probe
 from cloudvip.report.doctor import doctor, local_verdict
 from cloudvip.report.verdict import NodeVerdict
@@ -42,7 +42,7 @@ def test_status_and_metrics_show_a_change_of_the_source_dest_check_as_soon_as_do
     router.check_source("ens5", True)
     doctor(router.mover)
 
-    assert (fitness(router).flaws, fitness(router).unserved) == ((DEGRADED,), (POD1["address"],))
+    assert (fitness(router).flaws, fitness(router).losses) == ((DEGRADED,), {(POD1["address"], NO_FORWARDING)})
     assert would_take_over(router) is False
     metrics = router.run("metrics")[1]
     assert 'cloudvip_takeover_ready{vip_cluster=""} 0' in metrics

@@ -1,0 +1,71 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decide what a standby goes on remembering of the VIPs that have failed there.
+
+The memory has one purpose: a defect of all nodes must give each of them one try, and not move the group for ever.
+"""
+
+from typing import Dict, Iterator, Mapping
+
+from cloudvip.base.comparison import Situation, compare
+from cloudvip.base.config import Config
+from cloudvip.base.fitness import NO_LINK, Fitness, losses_of
+from cloudvip.base.model import Cause
+from cloudvip.core.api import ApiState
+from cloudvip.core.mover import Mover
+from cloudvip.core.record import NEVER
+from cloudvip.engines.exchange import HealthMessage
+
+# Seconds after a release in which a peer's cached message may date from before it, and name the former holder.
+_CACHED = 10.0
+
+
+def forget_needless_failures(
+    mover: Mover, config: Config, own: HealthMessage, others: Mapping[str, HealthMessage]
+) -> None:
+    """Forget the failed claims that no longer keep this standby from getting a group, as when it is whole elsewhere."""
+    for group, fitness in own.fitness.items():
+        file = mover.record(group)
+        record = file.read()
+        has_just_released = 0 <= mover.clock.monotonic() - record.released_at < _CACHED
+        if not record.failed or has_just_released or mover.state.has_claim(group):
+            continue
+        without_link = fitness.addresses(NO_LINK)
+        without_memory = Fitness(losses=losses_of(without_link, NO_LINK))
+        vips = {vip.address for vip in config.groups[group].vips}
+        situations = (Situation(vips, holder, {"": without_memory}) for holder in _settled_holders(group, others))
+        if any(not compare(situation).targets for situation in situations):
+            kept = {address: cause for address, cause in record.failed.items() if address in without_link}
+            file.change(failed=kept, ask_at=NEVER, last_turn=0)
+
+
+def _settled_holders(group: str, others: Mapping[str, HealthMessage]) -> Iterator[Fitness]:
+    """Yield the fitness of each peer that has claimed the group and started its services."""
+    for peer in others.values():
+        if group in peer.held and group in peer.fitness and group not in peer.starting:
+            yield peer.fitness[group]
+
+
+def unanswered_claims(mover: Mover, config: Config) -> Dict[str, float]:
+    """Return the date of each released group's last claim, if the API has not answered it."""
+    records = {group: mover.record(group).read() for group in config.groups if not mover.state.has_claim(group)}
+    return {group: record.tried_at for group, record in records.items() if record.unanswered()}
+
+
+def settle_unanswered(mover: Mover, claims: Mapping[str, float], api: ApiState) -> None:
+    """Tell an outage, which says nothing against this node, from an API that answers all but this node's claims.
+
+    claims: the result of unanswered_claims() before the API was asked.
+    """
+    for group, tried_at in claims.items():
+        file = mover.record(group)
+        record = file.read()
+        if mover.state.has_claim(group) or record.tried_at != tried_at:
+            continue
+        if api is ApiState.DOWN:
+            if record.problem:
+                file.tried(record.problem, is_transient=True, renew=False)
+        elif record.is_transient:
+            # The outage is over.
+            file.forget_failure({a: cause for a, cause in record.failed.items() if a not in record.unanswered()})
+        else:
+            file.change(failed={**record.failed, **dict.fromkeys(record.unanswered(), Cause.REFUSED.value)})

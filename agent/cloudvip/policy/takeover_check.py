@@ -1,0 +1,103 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A standby's takeover check: before a holder risks the VIPs that it serves, the standby finds out what it could do.
+
+The standby asks the cloud's API a question, and the health service probes its ports and routes afresh. The check runs
+only when a holder asks for it or would hand its group over, so an idle standby makes no call.
+"""
+
+import math
+import os
+import threading
+from typing import Callable, Optional
+
+from cloudvip.base import crash
+from cloudvip.base.config import Config
+from cloudvip.base.fitness import CHECKED, CHECKING, NO_API, Fitness
+from cloudvip.clouds.driver import CALL_SECONDS
+from cloudvip.core.api import ApiState, ask_api
+from cloudvip.core.mover import Mover
+from cloudvip.engines.engine import Engine
+from cloudvip.engines.exchange import REQUEST_LASTS
+from cloudvip.policy.failed_claims import settle_unanswered, unanswered_claims
+
+# Seconds between two questions to the API: during a check, and otherwise while a claim here has got no answer.
+_INTERVAL, _SLOW_INTERVAL = 5.0, 20.0
+# Seconds for which a holder has wanted this node before it runs doctor without being asked.
+_DOCTOR_DELAY = 2.0
+
+
+class TakeoverCheck:
+    """Asks the API in a thread, because the health service must keep publishing while the API hangs.
+
+    on_result: called in that thread after each question.
+    """
+
+    def __init__(self, mover: Mover, config: Config, engine: Engine, on_result: Callable[[], None]) -> None:
+        self._mover, self._config, self._on_result = mover, config, on_result
+        self._thread: Optional[threading.Thread] = None
+        self._requested_at = self._answered_at = -math.inf
+        # The latest result of the present check; None before its first.
+        self._api: Optional[ApiState] = None
+        self._wanted_since = math.inf
+        self.is_running = False
+        # A failing health check would let the standby's start fail, after the holder has stopped.
+        self._has_untested_checks = not engine.checks_standbys and os.path.exists(mover.checks_file)
+
+    @property
+    def waits_for_doctor(self) -> bool:
+        """True if the check has no result without a run of doctor's local steps."""
+        return self.is_running and self._has_untested_checks
+
+    @property
+    def needs_doctor(self) -> bool:
+        """True if those steps are to run. They are slow, so they do not compete with a failover that begins at once."""
+        return self.waits_for_doctor or self._mover.clock.monotonic() >= self._wanted_since + _DOCTOR_DELAY
+
+    def step(self, is_requested: bool, is_wanted: bool) -> bool:
+        """Begin, continue or end the check, and return whether it has just begun.
+
+        is_requested: a holder has just asked for it. is_wanted: a holder would hand its group to this node.
+        """
+        now = self._mover.clock.monotonic()
+        if is_requested:
+            self._requested_at = now
+        self._wanted_since = min(self._wanted_since, now) if is_wanted else math.inf
+        was_running = self.is_running
+        self.is_running = is_wanted or now < self._requested_at + REQUEST_LASTS
+        has_begun = self.is_running and not was_running
+        if has_begun:
+            self._api = None
+        if self._is_question_due(now) and not (self._thread and self._thread.is_alive()):
+            self._thread = crash.start_thread(self._ask, self._on_crash)
+        return has_begun
+
+    def applied_to(self, fitness: Fitness, awaits_doctor: bool) -> Fitness:
+        """Return a standby's fitness with the state of the check. awaits_doctor: the check needs its result too."""
+        api = self._api
+        if not self.is_running:
+            return fitness
+        if api is None:
+            return fitness._replace(check=CHECKING)
+        if api is not ApiState.ANSWERS:
+            return fitness.with_flaw(NO_API, "it cannot reach the cloud's API")._replace(check=CHECKED)
+        return fitness._replace(check=CHECKING if awaits_doctor else CHECKED)
+
+    def _is_question_due(self, now: float) -> bool:
+        if self.is_running:
+            return self._api is None or now >= self._answered_at + _INTERVAL
+        return now >= self._answered_at + _SLOW_INTERVAL and bool(unanswered_claims(self._mover, self._config))
+
+    def _ask(self) -> None:
+        unanswered = unanswered_claims(self._mover, self._config)
+        api = ask_api(self._mover, self._config, CALL_SECONDS)
+        settle_unanswered(self._mover, unanswered, api)
+        self._finish(api)
+
+    def _on_crash(self, _description: str) -> None:
+        # A fault of our own rules no node out.
+        self._finish(ApiState.ANSWERS)
+
+    def _finish(self, api: ApiState) -> None:
+        self._api = api
+        self._answered_at = self._mover.clock.monotonic()
+        self._on_result()
