@@ -3,6 +3,7 @@
 
 routers: the files of a holder in Oracle Cloud, after a claim, a release and a claim.
 pair: config.json in a plain network, with services. health: a message of a holder that lacks a link.
+record: a group's record, with a value in each field.
 oci, aws: the names and tags of a cluster's objects. A release has only the sections of its features.
 """
 

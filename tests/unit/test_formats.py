@@ -12,7 +12,7 @@ from cloudvip.base.interfaces import vip_interfaces
 from cloudvip.base.state import State
 from cloudvip.core.budget import VoluntaryMove
 from cloudvip.core.config_file import load
-from cloudvip.core.record import RecordFile
+from cloudvip.core.record_file import RecordFile
 from cloudvip.core.router.settings import routing_of
 from cloudvip.engines.exchange import HealthMessage, decode
 
@@ -66,8 +66,8 @@ def test_a_release_s_holder_still_holds_its_group(files, tmp_path):
 
     assert (claim.revision, claim.vips, claim.pending) == (group.revision, group.vips, {})
     assert claim.since == files["/run/cloudvip/claimed-main.json"]["since"]
-    assert record.tried_at == files.get("/run/cloudvip/tried-claim-main.json", {}).get("at", 0)
-    assert record.delivered == files.get("/run/cloudvip/delivered-main.json", {}).get("addresses", [])
+    assert record.last_claim.date == files.get("/run/cloudvip/tried-claim-main.json", {}).get("at", 0)
+    assert record.delivery.addresses == files.get("/run/cloudvip/delivered-main.json", {}).get("addresses", [])
     assert [each["addresses"] for each in claims(file, f"{run}/claimed-*.json")] == [[v.address for v in group.vips]]
 
 
@@ -135,7 +135,7 @@ KNOW_OF_RELEASES = {
     "plugins/module_utils/_cloud/migrations.py",
     # Leftovers in the kernel, in the CIB and on the disk, which have to be searched for.
     _AGENT + "core/router/migrations.py",
-    _AGENT + "core/record.py",
+    _AGENT + "core/record_file.py",
     _AGENT + "engines/pacemaker/steering.py",
     "plugins/module_utils/_record/marks.py",
     "plugins/plugin_utils/_engines/keepalived/lines.py",

@@ -28,7 +28,7 @@ def claim(data: _Data) -> _Data:
 
 
 def record(files: Sequence[_Data], booted: float) -> _Data:
-    """Return a GroupRecord's fields from the separate files, which have dates instead of monotonic times."""
+    """Return the content of a record's file from the separate files, which have dates instead of monotonic times."""
     tried, delivery, failed, failures, trouble, released, yielded = files
     fields = {**tried, **delivery, **trouble, **yielded, "failed": failed, "failures": failures}
     fields.update(tried_at=tried.get("at"), trouble=trouble.get("reason"))

@@ -13,6 +13,7 @@ from cloudvip.core.evidence import forget_failures
 from cloudvip.core.linger import permitted
 from cloudvip.core.mover import Mover
 from cloudvip.core.reconcile import describe
+from cloudvip.core.record import Flapping
 from cloudvip.core.succession import awaits_successor
 
 _CLAIM_SECONDS = 60.0
@@ -156,7 +157,7 @@ def run_reset_damping(call: Invocation) -> int:
     from cloudvip.core.services import configured_services
 
     for group in call.mover.config().groups:
-        call.mover.record(group).change(failures={})
+        call.mover.record(group).change(Flapping, failures={})
         call.mover.record(group).forget_failure({})
         for service in configured_services(call.mover.config().file, group):
             Unit(service.unit, _SYSTEMD_SECONDS, systemctl).run_verb("reset-failed")

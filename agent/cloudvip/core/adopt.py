@@ -66,8 +66,8 @@ def _inherited(mover: Mover, group: Group, former: Sequence[Claim]) -> Claim:
     vips = tuple(vip for vip in group.vips if vip.address in since)
     addresses = {vip.address for vip in vips}
     pending = {address: why for each in former for address, why in each.pending.items() if address in addresses}
-    delivered = {address for each in former for address in mover.record(each.group).read().delivered}
-    mover.record(group.name).confirm(delivered & addresses)
+    delivered = {address for each in former for address in mover.record(each.group).read().delivery.addresses}
+    mover.record(group.name).store_delivery(delivered & addresses)
     return Claim(group.name, group.revision, True, vips, pending, {address: since[address] for address in addresses})
 
 

@@ -28,6 +28,7 @@ from cloudvip.core.locations import ClaimLocations, locate_claimed
 from cloudvip.core.mover import Mover
 from cloudvip.core.node import ANNOUNCE_SECONDS
 from cloudvip.core.reconcile import LONG_CALL, Results, Work, commit, describe, reconcile, record_pending, updated
+from cloudvip.core.record import HoldDown
 from cloudvip.core.release import remove_addresses, unless_released
 
 # Seconds: the minimum interval between audits, the maximum random delay before an audit, and an audit's timeout.
@@ -191,9 +192,10 @@ class _RepairingAudit:
 
     def _remember(self, locations: ClaimLocations) -> None:
         """Store which VIPs the cloud delivers here, for a claim during a later outage of its API."""
-        record, places = self._mover.record(self._name), locations.places.items()
-        record.forget_delivery({a for a, p in places if p.presence is Presence.ELSEWHERE and not p.maybe_stale})
-        record.confirm({a for a, p in places if p.presence is Presence.HERE}.difference(record.read().delivered))
+        file, places = self._mover.record(self._name), locations.places.items()
+        file.forget_delivery({a for a, p in places if p.presence is Presence.ELSEWHERE and not p.maybe_stale})
+        here = {address for address, place in places if place.presence is Presence.HERE}
+        file.store_delivery(here.difference(file.read().delivery.addresses))
 
     def _reconcile(self, locations: ClaimLocations, lost: Sequence[Vip]) -> Tuple[Group, Results]:
         """Take the `lost` VIPs back, and try the pending and new ones. Return the group, and all results."""
@@ -230,7 +232,7 @@ class _RepairingAudit:
     def _read_results(self, locations: ClaimLocations) -> Results:
         """Return the results that the locations show by themselves: a VIP is here, unconfirmed, or lacks an object."""
         results: Results = {}
-        taken = set(self._mover.record(self._name).read().taken) - self._claim.pending.keys()
+        taken = set(self._mover.record(self._name).read().delivery.taken) - self._claim.pending.keys()
         for address, place in locations.places.items():
             if place.presence is Presence.UNKNOWN and address in taken:
                 results[address] = Pending(Cause.NO_ANSWER, f"a peer has claimed it since, and {place.detail}")
@@ -296,7 +298,7 @@ class _RepairingAudit:
         # A frozen node needs no hold-down, which would only stand in the way of a forced quorum.
         may_fight = not self._is_frozen and any(map(locations.is_with_peer, locations.existing().values()))
         split = self._unreachable() if may_fight else {}
-        mover.record(name).change(yielded_at=self._before.get(_DOUBTED, self._now), split=split)
+        mover.record(name).change(HoldDown, began_at=self._before.get(_DOUBTED, self._now), unreachable=split)
         events.record_event(mover.state, mover.clock, events.GAVE_UP, name, len(self._claim.vips), reason)
         result = Result(Outcome.NOT_RUNNING, reason)
         return mover.log_result(Operation.AUDIT, name, result, self._now, self._work.fields)

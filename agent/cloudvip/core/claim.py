@@ -18,7 +18,7 @@ from cloudvip.core.losses import known_failures
 from cloudvip.core.maintenance import LEAVE_COMMAND
 from cloudvip.core.node import ANNOUNCE_SECONDS, LocalNode
 from cloudvip.core.reconcile import PATIENCE, Work, commit, describe, reconcile, record_pending, updated
-from cloudvip.core.record import NEVER
+from cloudvip.core.record import NEVER, HoldDown, Turns
 from cloudvip.core.release import release, remove_addresses, unless_released
 
 # A cancelled claim says nothing about this node, unless it had been failing for this many seconds.
@@ -73,11 +73,11 @@ def _refusal(node: LocalNode, name: str, split: _Split) -> str:
     # A claim with a reason comes from a person or an external elector, and never waits.
     if not node.reason and node.failures(name).is_paced(CHECK):
         return f"the group is flapping on all nodes, so this node waits for {PACE} s after its last failure"
-    record = node.record(name).read()
-    left = record.hold_down(node.clock.monotonic())
+    hold_down = node.record(name).read().hold_down
+    left = hold_down.seconds_left(node.clock.monotonic())
     missing = split() if left else {}
     # If no other node answers for the VIPs, the winner has died, or has given the group up too.
-    if not missing or missing != record.split or not (node.exclusive() or node.taken_by(name)):
+    if not missing or missing != hold_down.unreachable or not (node.exclusive() or node.taken_by(name)):
         return ""
     names = ", ".join(sorted(missing))
     return f"another node took the group over while this one did not see {names}; not taken back for {left:.0f} s"
@@ -108,7 +108,7 @@ def _claim(node: LocalNode, name: str, engine_knows: EngineKnows, patience: floa
             commit(node, new)
             if not config.exclusive:
                 node.announce(name, ANNOUNCE_SECONDS)
-            node.record(name).change(ask_at=NEVER, offered_at=NEVER)
+            node.record(name).change(Turns, ends_at=NEVER, offered_at=NEVER)
             reason = "" if held else why_to_give_up(node, new, interfaces, known, is_claim=True)
             work.fields["problem"] = reason or describe(new.pending)
             return Result(Outcome.FAILED if reason else Outcome.SUCCESS, reason)
@@ -135,8 +135,9 @@ def _undo(node: LocalNode, name: str, problem: str, began: float, work: Work) ->
     cause = lasting_error if work.abort_reason() else problem
     if cause:
         # A node that was cut off for some seconds elects itself, and cancels its claim when it is back.
-        earlier = node.record(name).read()
-        node.record(name).tried(cause, bool(work.abort_reason()) and (earlier.is_transient or not earlier.problem))
+        earlier = node.record(name).read().last_claim
+        is_transient = bool(work.abort_reason()) and (earlier.is_transient or not earlier.problem)
+        node.record(name).store_claim(cause, is_transient)
     # Restore the remaining time of lingering VIPs, because the cloud may still deliver them here.
     node.lingering.store(name, node.lingering.get(name, began))
     remove_addresses(node, name)
@@ -196,7 +197,7 @@ def _with_lock(
             if result.outcome is Outcome.SUCCESS:
                 # A successful claim or apply is a new decision, so reset the audit's retry counts and hold-down.
                 node.state.remove(AUDITED + name)
-                node.record(name).change(yielded_at=NEVER)
+                node.record(name).change(HoldDown, began_at=NEVER)
     except (BusyError, ConfigError, NetdevError, OSError) as error:
         in_use = operation is Operation.APPLY and isinstance(error, BusyError)
         result = Result(Outcome.SUCCESS if in_use else Outcome.FAILED, str(error))

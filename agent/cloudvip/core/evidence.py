@@ -10,7 +10,7 @@ from typing import NamedTuple, Optional
 from cloudvip.base.clock import Clock
 from cloudvip.base.state import State
 from cloudvip.core.events import QUEUE
-from cloudvip.core.record import RECORD, lasting
+from cloudvip.core.record_file import RECORD, lasting
 
 # Prefix of the state files, before the name of a service.
 OF_SERVICE = "tried-service-"

@@ -7,7 +7,8 @@ from typing import Any, Dict, List
 from cloudvip.base.clock import Clock
 from cloudvip.base.state import State
 from cloudvip.core.events import FLAPPING, record_event
-from cloudvip.core.record import RecordFile
+from cloudvip.core.record import Flapping
+from cloudvip.core.record_file import RecordFile
 
 CHECK, SERVICE, CLAIM = "a health check or a link", "an essential service", "the claim"
 # A group is flapping on a node if it has failed there within _QUICK seconds of each of its last _STREAK claims. The
@@ -32,7 +33,7 @@ class Failures:
             streak = self._streak() + 1 if 0 <= self._clock.now() - claimed_at <= _QUICK else 0
             stored.update(claimed_at=claimed_at, streak=streak, cause=cause, at=now)
         earlier = stored["latest"][:-1] if is_repeat else stored.get("latest", [])
-        self._record.change(failures=dict(stored, latest=[*earlier, [now, cause]][-_STREAK:]))
+        self._record.change(Flapping, failures=dict(stored, latest=[*earlier, [now, cause]][-_STREAK:]))
         if claim and claimed_at and not is_repeat and self._streak() == _STREAK:
             record_event(self._state, self._clock, FLAPPING, self._group, len(claim.vips), self.flapping())
 
@@ -60,4 +61,4 @@ class Failures:
         return self._clock.monotonic() - float(self._read().get("at", -math.inf))
 
     def _read(self) -> Dict[str, Any]:
-        return dict(self._record.read().failures)
+        return dict(self._record.read().flapping.failures)

@@ -15,7 +15,7 @@ from cloudvip.clouds.devices import DeviceFenceDriver
 from cloudvip.clouds.fencing import ANSWER_SECONDS, FenceDriver, TieBreaker
 from cloudvip.core.address import lost_address
 from cloudvip.core.mover import Mover
-from cloudvip.core.record import NEVER
+from cloudvip.core.record import NEVER, HoldDown
 from cloudvip.core.restart_limit import RestartLimit
 
 # Timeout of one power action, in seconds. It is below Pacemaker's timeout, so that the agent can report the cause.
@@ -159,7 +159,7 @@ class Fencing:
             return
         for name in config.groups:
             # End the hold-down of a group that an audit has given up in favour of the node being fenced.
-            mover.record(name).change(yielded_at=NEVER)
+            mover.record(name).change(HoldDown, began_at=NEVER)
             if not config.exclusive:
                 mover.announce(name, _ANNOUNCE_SECONDS)
             elif self._has_taken(config, instance_id, name):

@@ -1,23 +1,23 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Let the claim and the monitor give a group up when a VIP fails: collect the facts, compare, and store the result.
 
-Giving up means that the operation fails, so that the engine elects another node. While a part of the group is served,
-the peers are asked once for each new failure. If a peer becomes better later, the health service makes a planned move.
+Giving up means that the operation fails, so that the engine elects another node. The decisions are those of turns.py
+and base/comparison.py.
 """
 
 from typing import AbstractSet, Optional, Sequence
 
-from cloudvip.base.comparison import Comparison, Situation, compare
+from cloudvip.base.comparison import Situation, compare
 from cloudvip.base.config import ConfigError
-from cloudvip.base.fitness import CHECKED, CLAIM_FAILED, NO_API, NO_LINK, SILENT, Fitness, Loss
+from cloudvip.base.fitness import CHECKED, CLAIM_FAILED, NO_API, NO_LINK, Fitness, Loss
 from cloudvip.base.model import Claim
 from cloudvip.base.netdev import Interface, link_faults
 from cloudvip.base.state import MTU_SET
 from cloudvip.core.losses import failed_causes, total_losses
 from cloudvip.core.node import LocalNode
 from cloudvip.core.reconcile import describe
-from cloudvip.core.record import NEVER
-from cloudvip.core.turns import Question, plan_question
+from cloudvip.core.record import NEVER, Release, Turns
+from cloudvip.core.turns import Question, conclude, plan_question
 
 # Seconds after a change of an MTU in which a lost link moves nothing: some drivers reset it, on one node after another.
 _RESET_SECONDS = 10.0
@@ -30,30 +30,27 @@ def why_to_give_up(
 ) -> str:
     """Return why the engine has to choose another node; empty if the group stays. known: see known_failures()."""
     file = node.record(claim.group)
-    now = node.clock.monotonic()
     situation = Situation({vip.address for vip in claim.vips}, _own_fitness(node, claim, interfaces), {})
-    question = plan_question(situation, file.read(), known, now)
-    file.change(ask_at=question.turn_ends_at, last_turn=question.last_turn)
-    if not question.is_due:
-        file.change(is_undecided=False)
+    question = plan_question(situation, file.read().turns, known, node.clock.monotonic())
+    file.update(Turns, lambda _before: question.turns)
+    if not question.is_due or (_may_be_reset(node) and not is_claim):
         return ""
 
-    situation = situation._replace(has_had_turn=question.has_had_turn, silent_peers_are_due=question.is_first)
-    asked = _with_peers(node, claim.group, situation) if is_claim or not _may_be_reset(node) else None
+    asked = _ask_peers(node, claim.group, situation, question)
     if asked is None:
-        file.change(is_undecided=True)
+        return ""
+    comparison = compare(asked)
+    gives_up, turns = conclude(asked, comparison, file.read().turns, is_claim, node.clock.monotonic())
+    file.update(Turns, lambda _before: turns._replace(failed=failed_causes(claim)))
+    if not gives_up:
+        if question.is_news and not comparison.targets:
+            node.log.warning(f"{claim.group} stays on this node: {comparison.reason}")
         return ""
 
-    comparison = compare(asked)
-    leaves = bool(comparison.targets) and not comparison.is_voluntary
-    # A claim that fails removes its addresses. A silent peer may be off, so the monitor makes that try.
-    is_postponed = leaves and is_claim and all(asked.peers[name].check == SILENT for name in comparison.targets)
-    file.change(failed=failed_causes(claim), is_undecided=is_postponed or comparison.is_pending)
-    if leaves and not is_postponed:
-        return _give_up(node, claim, asked, comparison, question)
-    if question.is_news and not comparison.targets:
-        node.log.warning(f"{claim.group} stays on this node: {comparison.reason}")
-    return ""
+    reason = f"{describe(claim.pending)}; {comparison.reason}"
+    # The other VIPs work, so they linger until the peer has them.
+    file.change(Release, trouble=reason, lingers=True)
+    return reason
 
 
 def _own_fitness(node: LocalNode, claim: Claim, interfaces: Sequence[Interface]) -> Fitness:
@@ -66,17 +63,24 @@ def _own_fitness(node: LocalNode, claim: Claim, interfaces: Sequence[Interface])
     return Fitness(tuple(flaw for flaw in hints.get("flaws", ()) if flaw != NO_API), losses=down.union(lasting))
 
 
-def _with_peers(node: LocalNode, group: str, situation: Situation) -> Optional[Situation]:
+def _ask_peers(node: LocalNode, group: str, situation: Situation, question: Question) -> Optional[Situation]:
     """Return the situation with the peers' answers, or None if they cannot be asked now."""
+    situation = situation._replace(
+        has_had_turn=question.has_had_turn, silent_peers_are_due=question.silent_peers_are_due
+    )
     peers = node.ask_peers(group, situation)
     if peers is None:
         return None
     situation = situation._replace(peers=peers)
-    targets = compare(situation).targets
-    needs_own_word = bool(targets) and not any(peers[name].check == CHECKED for name in targets)
-    if needs_own_word and not situation.serves_nothing and not _reaches_api(node):
+    if _rests_on_own_api(situation) and not _reaches_api(node):
         return situation._replace(holder=situation.holder.with_flaw(NO_API))
     return situation
+
+
+def _rests_on_own_api(situation: Situation) -> bool:
+    """Return whether served VIPs would go to peers of which none has said that it reaches the cloud's API."""
+    checks = [situation.peers[name].check for name in compare(situation).targets]
+    return bool(checks) and CHECKED not in checks and not situation.serves_nothing
 
 
 def _reaches_api(node: LocalNode) -> bool:
@@ -88,19 +92,6 @@ def _reaches_api(node: LocalNode) -> bool:
         return ask_api(node, node.config(), _API_SECONDS) is not ApiState.DOWN
     except ConfigError:
         return True
-
-
-def _give_up(node: LocalNode, claim: Claim, situation: Situation, comparison: Comparison, question: Question) -> str:
-    """Store what the release and the next holder have to know, and return the reason."""
-    file = node.record(claim.group)
-    reason = f"{describe(claim.pending)}; {comparison.reason}"
-    # The other VIPs work, so they linger until the peer has them.
-    file.change(trouble=reason, lingers=True)
-    if situation.serves_nothing:
-        file.change(last_turn=1 + max(question.last_turn, *(peer.last_turn for peer in situation.peers.values())))
-    elif not comparison.is_return:
-        file.change(offered_at=node.clock.monotonic())
-    return reason
 
 
 def _may_be_reset(node: LocalNode) -> bool:

@@ -27,26 +27,26 @@ def total_losses(
 
 
 def failed_causes(claim: Claim) -> Dict[str, str]:
-    """Return Claim.failed() as a GroupRecord stores it."""
+    """Return Claim.failed() as Turns.failed."""
     return {address: cause.value for address, cause in claim.failed().items()}
 
 
 def failed_claims(claim: Optional[Claim], record: GroupRecord) -> Set[str]:
     """Return the addresses that the cloud or the kernel has not given to this node, in `claim` or else in its last."""
-    causes = failed_causes(claim) if claim else record.failed
+    causes = failed_causes(claim) if claim else record.turns.failed
     of_cloud = {address for address, cause in causes.items() if cause in (Cause.REFUSED.value, Cause.NO_ANSWER.value)}
     of_kernel = {address for address, cause in causes.items() if cause == Cause.ADDRESS.value}
     # The cloud goes on delivering a VIP to its last holder, whatever it has answered since.
-    return of_cloud.difference(record.delivered) | of_kernel
+    return of_cloud.difference(record.delivery.addresses) | of_kernel
 
 
 def has_expired_failure(record: GroupRecord, now: float) -> bool:
     """Return whether this standby's last claim has failed for some VIP, more than REMEMBERED seconds ago."""
-    return now - record.released_at > REMEMBERED and bool(failed_claims(None, record))
+    return now - record.release.last_at > REMEMBERED and bool(failed_claims(None, record))
 
 
 def known_failures(record: GroupRecord, is_held: bool, now: float) -> Set[str]:
     """Return the addresses whose failure on this node is no news, because the peers have been asked about it."""
-    without_link = {address for address, cause in record.failed.items() if cause == Cause.LINK.value}
+    without_link = record.turns.failed_with(Cause.LINK)
     is_forgotten = not is_held and has_expired_failure(record, now)
     return without_link if is_forgotten else without_link | failed_claims(None, record)

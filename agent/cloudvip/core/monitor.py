@@ -14,6 +14,7 @@ from cloudvip.core.leaving import why_to_give_up
 from cloudvip.core.losses import known_failures
 from cloudvip.core.node import PROBE_SECONDS, LocalNode
 from cloudvip.core.reconcile import commit, describe, record_pending
+from cloudvip.core.record import Release
 from cloudvip.core.release import release, unless_released
 
 # Prefix of the state files that store the last announced MAC addresses.
@@ -33,7 +34,7 @@ def monitor(node: LocalNode, name: str, repair: bool) -> Result:
     if repair and claim and claim.complete and interfaces:
         reason = _why_to_yield(node, claim, interfaces)
         if reason:
-            node.record(name).change(trouble=reason, lingers=False)
+            node.record(name).change(Release, trouble=reason, lingers=False)
             released = release(node, name)
             return Result(Outcome.NOT_RUNNING, reason) if released.outcome is Outcome.SUCCESS else released
         # This takes no lock, because an audit may hold it for many seconds.
@@ -46,7 +47,7 @@ def monitor(node: LocalNode, name: str, repair: bool) -> Result:
     if result.reason and result.outcome is not Outcome.SUCCESS:
         node.log_result(Operation.MONITOR, name, result, began, {})
     if repair and result.outcome is Outcome.FAILED:
-        node.record(name).change(trouble=result.reason, lingers=False)
+        node.record(name).change(Release, trouble=result.reason, lingers=False)
     return result
 
 
@@ -72,7 +73,7 @@ def _why_to_fail(node: LocalNode, claim: Claim, interfaces: Sequence[Interface])
         isolation = lost_heartbeat(node.config(), interfaces) if is_local else ""
         if isolation:
             # No peer can be asked, and one of them has probably taken over.
-            node.record(claim.group).change(trouble=isolation, lingers=False)
+            node.record(claim.group).change(Release, trouble=isolation, lingers=False)
             return isolation
     known = known_failures(node.record(claim.group).read(), True, node.clock.monotonic())
     return why_to_give_up(node, claim, interfaces, known)
@@ -101,13 +102,13 @@ def _repair(node: LocalNode, name: str, began: float) -> Result:
                 else:
                     result = Result(Outcome.SUCCESS)
             elif decision.outcome is Outcome.FAILED:
-                node.record(name).change(trouble=result.reason, lingers=False)
+                node.record(name).change(Release, trouble=result.reason, lingers=False)
             result = unless_released(node, name, lock, result)
     except BusyError:
         return Result(Outcome.SUCCESS)
     except (NetdevError, OSError) as error:
         result = Result(Outcome.FAILED, f"the addresses cannot be put back: {error}")
-        node.record(name).change(trouble=result.reason, lingers=False)
+        node.record(name).change(Release, trouble=result.reason, lingers=False)
     return node.log_result(Operation.MONITOR, name, result, began, {}) if result.reason else result
 
 

@@ -17,7 +17,7 @@ from cloudvip.core.failures import Failures
 from cloudvip.core.linger import Lingering
 from cloudvip.core.losses import failed_claims
 from cloudvip.core.maintenance import Maintenance
-from cloudvip.core.record import RecordFile
+from cloudvip.core.record_file import RecordFile
 from cloudvip.core.withheld import Withheld
 
 if TYPE_CHECKING:

@@ -12,6 +12,7 @@ from cloudvip.base.netdev import Interface, link_faults
 from cloudvip.core.events import MISSING, record_loss, record_restored
 from cloudvip.core.losses import failed_causes, failed_claims
 from cloudvip.core.node import LocalNode
+from cloudvip.core.record import Turns
 from cloudvip.core.release import removable
 
 if TYPE_CHECKING:
@@ -49,12 +50,13 @@ def reconcile(
     results: Dict[str, AssignResult] = {}
     # A VIP without a link stays where it is in the cloud, where its last holder may still forward.
     asked = [vip for vip in vips if vip.address not in faults]
-    is_delivered = set(record.delivered).issuperset(vip.address for vip in asked)
+    delivered = set(record.delivery.addresses)
+    is_delivered = delivered.issuperset(vip.address for vip in asked)
     patience = config.pace("claim_timeout", _SHORT_PATIENCE if is_delivered and not work.is_retry else work.patience)
     crashes: List[str] = []
 
     def assign() -> None:
-        _assign(node, config, asked, work._replace(patience=patience), bool(record.unanswered()), results)
+        _assign(node, config, asked, work._replace(patience=patience), bool(record.turns.unanswered), results)
         work.fields["cloud_ms"] = node.milliseconds(began)
 
     calls = crash.start_thread(assign, crashes.append) if asked else None
@@ -65,10 +67,10 @@ def reconcile(
         if calls:
             calls.join()
     _log_calls(list(results.values()), work.fields)
-    node.record(name).confirm({address for address, result in results.items() if not result.error})
+    node.record(name).store_delivery({address for address, result in results.items() if not result.error})
     unasked = Pending(Cause.NO_ANSWER, "not claimed: no time was left to ask the cloud")
     tried: Results = {vip.address: Pending(Cause.REFUSED, crashes[0]) if crashes else unasked for vip in asked}
-    tried.update((address, _pending(result, address in record.delivered)) for address, result in results.items())
+    tried.update((address, _pending(result, address in delivered)) for address, result in results.items())
     tried.update(faults)
     return tried
 
@@ -150,12 +152,13 @@ def commit(node: LocalNode, claim: Claim) -> int:
         node.netdev.remove(node.netdev.read(), dropped)
     node.state.write_claim(claim)
     file = node.record(name)
-    file.change(failed=failed_causes(claim))
+    file.change(Turns, failed=failed_causes(claim))
     record = file.read()
     # A link's state is read afresh, so only the other failures stand until a success.
     failed = failed_claims(claim, record)
-    is_transient = record.is_transient and bool(failed) and failed <= record.unanswered()
-    file.tried(describe({a: claim.pending[a] for a in failed}), is_transient, renew=not (before and before.complete))
+    is_transient = record.last_claim.is_transient and bool(failed) and failed <= record.turns.unanswered
+    problem = describe({address: claim.pending[address] for address in failed})
+    file.store_claim(problem, is_transient, renew=not (before and before.complete))
     return len(dropped)
 
 

@@ -11,6 +11,7 @@ from cloudvip.base.state import FAILURES, HANDING_OVER, MOVING, Lock
 from cloudvip.core.events import RELEASED, record_event
 from cloudvip.core.linger import lingering_vips
 from cloudvip.core.node import LocalNode
+from cloudvip.core.record import Release
 
 
 def release(node: LocalNode, name: str, planned: bool = False, is_event: bool = True) -> Result:
@@ -25,9 +26,9 @@ def release(node: LocalNode, name: str, planned: bool = False, is_event: bool = 
     claim = node.state.held(name)
     # The VIPs of a renamed or merged group stay on this node, so its release is no event.
     is_succeeded = bool(claim and claim.vips and not removable(node, name, claim.vips))
-    record = node.record(name).read()
+    before = node.record(name).read().release
     _mark(node, name)
-    may_linger = planned and (not record.trouble or record.lingers) and not node.state.read(FAILURES + name)
+    may_linger = planned and (not before.trouble or before.lingers) and not node.state.read(FAILURES + name)
     _decide_linger(node, name, claim, bool(may_linger))
     try:
         fields["vips"] = remove_addresses(node, name)
@@ -39,8 +40,8 @@ def release(node: LocalNode, name: str, planned: bool = False, is_event: bool = 
     seconds = round(lingering.seconds) if lingering else 0
     node.log_result(Operation.RELEASE, name, result, began, dict(fields, linger_s=seconds or ""))
     if claim and result.outcome is Outcome.SUCCESS and not is_succeeded:
-        node.record(name).change(released_at=node.clock.monotonic())
-        reason = node.reason or record.trouble or _moved_by_command(node, name)
+        node.record(name).change(Release, last_at=node.clock.monotonic())
+        reason = node.reason or before.trouble or _moved_by_command(node, name)
         if is_event:
             record_event(node.state, node.clock, RELEASED, name, len(claim.vips), reason, linger=seconds)
     return result
@@ -99,8 +100,8 @@ def remove_addresses(node: LocalNode, name: str) -> int:
     if lingering:
         node.netdev.linger(interfaces, [vip for vip in vips if vip.address in staying], lingering.seconds)
     node.netdev.remove(interfaces, [vip for vip in vips if vip.address not in staying])
-    if node.record(name).read().trouble:
-        node.record(name).change(trouble="", lingers=False)
+    if node.record(name).read().release.trouble:
+        node.record(name).change(Release, trouble="", lingers=False)
     node.state.remove_claim(name)
     return sum(bool(places(interfaces, vip)) for vip in vips)
 

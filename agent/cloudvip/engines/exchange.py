@@ -45,7 +45,7 @@ class HealthMessage(NamedTuple):
     holders: by group, the address of the other node that holds it, which an out-of-date peer may not know.
     moves, pins: the recent voluntary moves and the pins that it knows. failing_back: the groups that it hands back.
     starting: the held groups with an incomplete claim, or an essential unit whose start is not yet proved.
-    delivered_at: see GroupRecord, by group. supersedes: the peers' such deliveries that came before its own.
+    delivered_at: Delivery.date, by group. supersedes: the peers' such deliveries that came before its own.
     """
 
     revision: str

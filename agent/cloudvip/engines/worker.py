@@ -12,7 +12,7 @@ from cloudvip.base.process import leave
 from cloudvip.core.audit import audit, is_in_doubt, retry
 from cloudvip.core.locations import ClaimLocations
 from cloudvip.core.mover import Mover
-from cloudvip.core.record import NEVER
+from cloudvip.core.record import NEVER, HoldDown, Release
 from cloudvip.core.succession import unknown_successors
 from cloudvip.engines.schedule import GroupTask, Schedule
 from cloudvip.engines.services import ServiceRunner
@@ -51,7 +51,9 @@ class GroupWorker:
         resumed: the node may have been master before this process started.
         alone: the node was elected right after the engine's start, without having seen another master.
         """
-        self._mover.record(self._name).change(yielded_at=NEVER, trouble="", lingers=False)
+        file = self._mover.record(self._name)
+        file.change(HoldDown, began_at=NEVER)
+        file.change(Release, trouble="", lingers=False)
         with self._changed:
             self._alone = alone
             self.schedule.promote(self._now(), claimed=resumed and self._held())
@@ -59,7 +61,7 @@ class GroupWorker:
 
     def contest(self, has_seen_rival: bool = True) -> None:
         """Schedule a check of the group, because a second master has just stepped down, or there may have been one."""
-        self._mover.record(self._name).change(yielded_at=NEVER)
+        self._mover.record(self._name).change(HoldDown, began_at=NEVER)
         with self._changed:
             self._alone = False
             self.schedule.contest(self._now(), has_seen_rival)
@@ -129,7 +131,7 @@ class GroupWorker:
         if task is GroupTask.RELEASE:
             return self._release()
         if task is GroupTask.CLAIM:
-            if mover.record(name).read().hold_down(self._now()) and mover.taken_by(name):
+            if mover.record(name).read().hold_down.seconds_left(self._now()) and mover.taken_by(name):
                 # Another node still answers for the VIPs. This is not logged, because it is retried every few seconds.
                 return False
             if self._defer_to_holder():
@@ -160,7 +162,7 @@ class GroupWorker:
             if not self._monitor():
                 return self._held()
             if self.services.failed():
-                mover.record(name).change(trouble="one of its services has failed", lingers=False)
+                mover.record(name).change(Release, trouble="one of its services has failed", lingers=False)
                 self._step_down_for_service()
             elif not self._held() and mover.withheld.read().get(name):
                 # This node has left the group to a newer peer. A hold-down would outlast the failure of that peer.
@@ -172,7 +174,7 @@ class GroupWorker:
                 # An audit begins with a monitor, which gives a group up only once.
                 self._step_down_after(audit(mover, name, _AUDIT_SECONDS, repair=True, may_be_split=True))
             if not self._held() and not mover.exclusive() and self.schedule.generation == generation:
-                mover.record(name).change(yielded_at=self._now())
+                mover.record(name).change(HoldDown, began_at=self._now())
                 # Schedule no claim here. The next monitor does, and the claim then waits until no other node answers.
                 return True
             if is_in_doubt(mover, name):

@@ -17,6 +17,7 @@ from cloudvip.base.process import ProcessError
 from cloudvip.base.state import BusyError
 from cloudvip.core.budget import MoveBudget
 from cloudvip.core.mover import Mover
+from cloudvip.core.record import Turns
 from cloudvip.engines.engine import Engine
 from cloudvip.engines.exchange import HealthExchange, HealthMessage
 from cloudvip.engines.move import PlannedMove, delivered_to, locked_for_move, move, steering_to
@@ -107,7 +108,7 @@ class Attempt:
                     stack.enter_context(locked_for_move(self._mover, group, decision.reason))
                     steerings[group] = self._steering(group)
                     if decision.is_try:
-                        self._mover.record(group).change(offered_at=self._mover.clock.monotonic())
+                        self._mover.record(group).change(Turns, offered_at=self._mover.clock.monotonic())
             with self._refusable(*steerings):
                 recoveries = [group for group in steerings if self.due[group].kind == RECOVERY]
                 move(self._mover, self._config, steerings, self._ended, recoveries=recoveries)

@@ -6,11 +6,14 @@ their last holder can serve them again without the API. A delivery is known by i
 differ, so the dates order nothing. Instead, each node publishes the peers' deliveries that its own has replaced.
 """
 
-from typing import Dict, List, Mapping
+from functools import partial
+from typing import Dict, List, Mapping, Optional
 
 from cloudvip.base.config import Config
 from cloudvip.base.fitness import CLAIM_FAILED, NO_LINK
+from cloudvip.base.model import Claim
 from cloudvip.core.mover import Mover
+from cloudvip.core.record import Delivery
 from cloudvip.engines.exchange import HealthMessage
 
 
@@ -21,41 +24,34 @@ def with_deliveries(
     delivered_at: Dict[str, float] = {}
     supersedes: Dict[str, List[float]] = {}
     for group in config.groups:
-        _forget_replaced(mover, group, others)
-        _note_peers_deliveries(mover, group, others)
-        record = mover.record(group).read()
-        if not record.delivered:
+        after_news = partial(_after_news, group=group, claim=mover.state.held(group), others=others)
+        mover.record(group).update(Delivery, after_news)
+        delivery = mover.record(group).read().delivery
+        if not delivery.addresses:
             continue
-        delivered_at[group] = record.delivered_at
+        delivered_at[group] = delivery.date
         # A peer needs to hear only of the delivery that it still publishes.
-        current = sorted(set(record.supersedes).intersection(record.known.values()))
+        current = sorted(set(delivery.supersedes).intersection(delivery.of_peers.values()))
         if current:
             supersedes[group] = current
     return own._replace(delivered_at=delivered_at, supersedes=supersedes)
 
 
-def _forget_replaced(mover: Mover, group: str, others: Mapping[str, HealthMessage]) -> None:
-    file = mover.record(group)
-    record = file.read()
-    for peer in others.values():
-        if record.delivered_at in peer.supersedes.get(group, ()) and group in peer.fitness:
+def _after_news(
+    delivery: Delivery, group: str, claim: Optional[Claim], others: Mapping[str, HealthMessage]
+) -> Delivery:
+    """Return this node's delivery of a group after the peers' messages. claim: None on a standby."""
+    rivals = {name for name, peer in others.items() if delivery.date in peer.supersedes.get(group, ())}
+    for name in rivals:
+        if group in others[name].fitness:
             # The VIPs that the peer could not claim still come here.
-            not_taken = peer.fitness[group].addresses(NO_LINK, CLAIM_FAILED)
-            file.forget_delivery(set(record.delivered) - not_taken, by_peer=True)
+            not_taken = others[name].fitness[group].addresses(NO_LINK, CLAIM_FAILED)
+            delivery = delivery.without(set(delivery.addresses) - not_taken, by_peer=True)
 
-
-def _note_peers_deliveries(mover: Mover, group: str, others: Mapping[str, HealthMessage]) -> None:
-    """Store each peer's latest delivery. If this node serves the group and that peer does not, it is replaced."""
-    file = mover.record(group)
-    record = file.read()
-    claim = mover.state.held(group)
-    is_serving = claim is not None and bool(set(record.delivered).difference(claim.pending))
-    known = dict(record.known)
-    replaced = set(record.supersedes)
-    for name, peer in others.items():
-        known[name] = peer.delivered_at.get(group, 0.0)
-        has_replaced_ours = record.delivered_at in peer.supersedes.get(group, ())
-        if known[name] and is_serving and group not in peer.held and not has_replaced_ours:
-            replaced.add(known[name])
-    if (known, replaced) != (record.known, set(record.supersedes)):
-        file.change(known=known, supersedes=sorted(replaced))
+    dates = {name: peer.delivered_at.get(group, 0.0) for name, peer in others.items()}
+    replaced = set(delivery.supersedes)
+    if claim and set(delivery.addresses).difference(claim.pending):
+        # This node serves the group, so its delivery has replaced those of the standbys.
+        standbys = (name for name, peer in others.items() if group not in peer.held and name not in rivals)
+        replaced.update(dates[name] for name in standbys if dates[name])
+    return delivery._replace(of_peers={**delivery.of_peers, **dates}, supersedes=sorted(replaced))

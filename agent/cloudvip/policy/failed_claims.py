@@ -12,7 +12,7 @@ from cloudvip.base.fitness import NO_LINK, Fitness, losses_of
 from cloudvip.base.model import Cause
 from cloudvip.core.api import ApiState
 from cloudvip.core.mover import Mover
-from cloudvip.core.record import NEVER
+from cloudvip.core.record import NEVER, Turns
 from cloudvip.engines.exchange import HealthMessage
 
 # Seconds after a release in which a peer's cached message may date from before it, and name the former holder.
@@ -26,16 +26,16 @@ def forget_needless_failures(
     for group, fitness in own.fitness.items():
         file = mover.record(group)
         record = file.read()
-        has_just_released = 0 <= mover.clock.monotonic() - record.released_at < _CACHED
-        if not record.failed or has_just_released or mover.state.has_claim(group):
+        has_just_released = 0 <= mover.clock.monotonic() - record.release.last_at < _CACHED
+        if not record.turns.failed or has_just_released or mover.state.has_claim(group):
             continue
         without_link = fitness.addresses(NO_LINK)
         without_memory = Fitness(losses=losses_of(without_link, NO_LINK))
         vips = {vip.address for vip in config.groups[group].vips}
         situations = (Situation(vips, holder, {"": without_memory}) for holder in _settled_holders(group, others))
         if any(not compare(situation).targets for situation in situations):
-            kept = {address: cause for address, cause in record.failed.items() if address in without_link}
-            file.change(failed=kept, ask_at=NEVER, last_turn=0)
+            kept = {address: cause for address, cause in record.turns.failed.items() if address in without_link}
+            file.change(Turns, failed=kept, ends_at=NEVER, last=0)
 
 
 def _settled_holders(group: str, others: Mapping[str, HealthMessage]) -> Iterator[Fitness]:
@@ -48,7 +48,7 @@ def _settled_holders(group: str, others: Mapping[str, HealthMessage]) -> Iterato
 def unanswered_claims(mover: Mover, config: Config) -> Dict[str, float]:
     """Return the date of each released group's last claim, if the API has not answered it."""
     records = {group: mover.record(group).read() for group in config.groups if not mover.state.has_claim(group)}
-    return {group: record.tried_at for group, record in records.items() if record.unanswered()}
+    return {group: record.last_claim.date for group, record in records.items() if record.turns.unanswered}
 
 
 def settle_unanswered(mover: Mover, claims: Mapping[str, float], api: ApiState) -> None:
@@ -56,16 +56,18 @@ def settle_unanswered(mover: Mover, claims: Mapping[str, float], api: ApiState) 
 
     claims: the result of unanswered_claims() before the API was asked.
     """
-    for group, tried_at in claims.items():
+    for group, date in claims.items():
         file = mover.record(group)
         record = file.read()
-        if mover.state.has_claim(group) or record.tried_at != tried_at:
+        last_claim, turns = record.last_claim, record.turns
+        if mover.state.has_claim(group) or last_claim.date != date:
             continue
         if api is ApiState.DOWN:
-            if record.problem:
-                file.tried(record.problem, is_transient=True, renew=False)
-        elif record.is_transient:
+            if last_claim.problem:
+                file.store_claim(last_claim.problem, is_transient=True, renew=False)
+        elif last_claim.is_transient:
             # The outage is over.
-            file.forget_failure({a: cause for a, cause in record.failed.items() if a not in record.unanswered()})
+            unanswered = turns.unanswered
+            file.forget_failure({each: cause for each, cause in turns.failed.items() if each not in unanswered})
         else:
-            file.change(failed={**record.failed, **dict.fromkeys(record.unanswered(), Cause.REFUSED.value)})
+            file.change(Turns, failed={**turns.failed, **dict.fromkeys(turns.unanswered, Cause.REFUSED.value)})

@@ -130,7 +130,7 @@ def _with_failures(fitness: Fitness, mover: Mover, config: Config, engine: Engin
     if services:
         text = f"{services[0]} has failed there (repair it; then move the group there, or cloudvip reset-damping)"
         fitness = fitness.with_flaw(UNPROVEN).with_flaw(SERVICE_FAILS, text)
-    elif record.problem and not record.is_transient:
+    elif record.last_claim.problem and not record.last_claim.is_transient:
         fitness = fitness.with_flaw(UNPROVEN, "its last attempt to serve has failed (see cloudvip doctor there)")
     if not mover.state.has_claim(group) and has_expired_failure(record, mover.clock.monotonic()):
         fitness = fitness.with_flaw(REFUSED_BEFORE)
@@ -157,8 +157,8 @@ def with_losses(fitness: Fitness, mover: Mover, group: Group, probed: Probe) -> 
     missed = losses_of(fitness.addresses(NOT_CONFIGURED), NOT_CONFIGURED)
     fitness = fitness._replace(
         losses=missed.union(loss for loss in present if loss.address in addresses),
-        last_turn=record.last_turn,
-        has_just_left=now - record.offered_at < TURN and not mover.state.has_claim(group.name),
+        last_turn=record.turns.last,
+        has_just_left=now - record.turns.offered_at < TURN and not mover.state.has_claim(group.name),
     )
     if fitness.defects and not fitness.has(DEGRADED):
         return fitness.with_flaw(

@@ -98,8 +98,7 @@ class HealthLoop:
         self._placement = Placement(mover, config, engine, exchange)
         exchange.renew = self._renewed
         for group in config.groups:
-            # Reading a record that has no file yet costs a search on the disk.
-            mover.record(group).change()
+            mover.record(group).create()
 
     def step(self, has_changed: bool) -> None:
         """Run one round: read the peers' health, update this node's, move groups if due, and publish the result.

@@ -250,4 +250,5 @@ def status(mover):
 
 def ask_about_failed_claim(mover):
     """Do what the health service does every 20 s while the last claim of `main` has got no answer."""
-    settle_unanswered(mover, {"main": mover.record("main").read().tried_at}, ask_api(mover, mover.config(), 5))
+    date = mover.record("main").read().last_claim.date
+    settle_unanswered(mover, {"main": date}, ask_api(mover, mover.config(), 5))

@@ -151,7 +151,7 @@ class VrrpWorker(GroupWorker):
         pause, election = Deadline(mover.clock, _FAULT_SECONDS), _FAULT_SECONDS + _ALONE_SECONDS
         with contextlib.suppress(OSError):
             election = _FAULT_SECONDS + election_seconds()
-        is_offer = self._held() and mover.record(name).read().lingers
+        is_offer = self._held() and mover.record(name).read().release.lingers
         self._offer = Deadline(mover.clock, election) if is_offer else None
         try:
             set_fault(mover, name, WORKER, math.inf)

@@ -18,6 +18,7 @@ from cloudvip.base.state import AUDITED, FAILURES, MEMBERSHIP, MONITORED, State
 from cloudvip.core.failures import CHECK
 from cloudvip.core.mover import Mover
 from cloudvip.core.reconcile import PATIENCE
+from cloudvip.core.record import Release
 
 OCF_SUCCESS = 0
 OCF_ERR_GENERIC = 1
@@ -279,7 +280,7 @@ def _run_health_checks(mover: Mover, group: str, seconds: float) -> Result:
     if problem:
         mover.log.decision(Operation.MONITOR.value, group, outcome.name.lower(), problem=problem)
     if has_failed:
-        mover.record(group).change(trouble=problem, lingers=False)
+        mover.record(group).change(Release, trouble=problem, lingers=False)
         mover.failures(group).count(CHECK)
     return Result(outcome, problem)
 

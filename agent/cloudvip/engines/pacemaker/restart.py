@@ -22,9 +22,9 @@ _PROBE = ("monitor", "0")
 def prepare_start(mover: Mover, group: str, resource: str) -> None:
     """Forget the delivered VIPs, unless the cloud must still deliver them to this node."""
     record = mover.record(group).read()
-    is_recent = mover.state.held(group) or 0 <= mover.clock.monotonic() - record.released_at < _RESTART_SECONDS
-    if record.delivered and (not is_recent or _has_run_elsewhere(resource)):
-        mover.record(group).forget_delivery(record.delivered)
+    is_recent = mover.state.held(group) or 0 <= mover.clock.monotonic() - record.release.last_at < _RESTART_SECONDS
+    if record.delivery.addresses and (not is_recent or _has_run_elsewhere(resource)):
+        mover.record(group).forget_delivery(set(record.delivery.addresses))
 
 
 def _has_run_elsewhere(resource: str) -> bool:

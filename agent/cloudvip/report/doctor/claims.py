@@ -41,7 +41,8 @@ def _is_answered(node: ExaminedNode) -> bool:
 def examine(node: ExaminedNode) -> Iterator[Finding]:
     """Report each group's claim as passed, failed or untested. Must run after the cloud step."""
     for name, group in node.config.groups.items():
-        subject, claim, record = "claim of " + name, node.state.held(name), node.mover.record(name).read()
+        subject, claim = "claim of " + name, node.state.held(name)
+        last = node.mover.record(name).read().last_claim
         if claim:
             for cause, remedy in _REMEDIES.items():
                 pending = {address: each for address, each in claim.pending.items() if each.cause is cause}
@@ -54,13 +55,13 @@ def examine(node: ExaminedNode) -> Iterator[Finding]:
                 text = f"this node has lost {', '.join(lost)}, and has not got it back"
                 remedy = "journalctl -t cloudvip says who has it; the audit takes it back unless a peer serves it"
                 yield Finding(Level.FAILURE, ENGINE, text, remedy, temporary=True, kind=BROKEN, groups=(name,))
-        elif record.is_transient and _is_answered(node):
-            yield ok(subject, f"could not reach the API on {date_of(record.tried_at)}, which answers again")
-        elif record.problem:
-            text = f"has failed here on {date_of(record.tried_at)}: {record.problem}"
+        elif last.is_transient and _is_answered(node):
+            yield ok(subject, f"could not reach the API on {date_of(last.date)}, which answers again")
+        elif last.problem:
+            text = f"has failed here on {date_of(last.date)}: {last.problem}"
             yield Finding(Level.WARNING, subject, text, f"remove the cause; then {TO_CLEAR}", kind=FAILED_BEFORE)
-        elif record.tried_at:
-            yield ok(subject, f"has last succeeded here on {date_of(record.tried_at)}")
+        elif last.date:
+            yield ok(subject, f"has last succeeded here on {date_of(last.date)}")
         elif not CLOUDS[node.config.cloud].has_dry_run:
             yield untested(subject, f"group {name} has never been claimed", "run a drill")
 
@@ -89,6 +90,6 @@ def examine_limits(node: ExaminedNode) -> Iterator[Finding]:
 
 def _hold_down(node: ExaminedNode, group: str) -> float:
     """Return the seconds that are left of a group's hold-down; 0 unless the engine is still cut off from its peer."""
-    record, engine = node.mover.record(group).read(), node.engine_status
-    is_cut_off = group in engine.master_of or (record.split and engine.unreachable)
-    return record.hold_down(node.mover.clock.monotonic()) if is_cut_off else 0.0
+    hold_down, engine = node.mover.record(group).read().hold_down, node.engine_status
+    is_cut_off = group in engine.master_of or (hold_down.unreachable and engine.unreachable)
+    return hold_down.seconds_left(node.mover.clock.monotonic()) if is_cut_off else 0.0

@@ -206,6 +206,7 @@ def test_runtime_state_is_for_root_only_and_holds_no_half_written_file(holder: B
         "endpoint-127.0.0.1.json",
         "events",
         "lock-main",
+        "lock-record.main",
         "token.json",
         "record-main.json",
     }

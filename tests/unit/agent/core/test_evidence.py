@@ -125,7 +125,7 @@ def test_a_recorded_claim_failure_is_cleared_when_the_api_returns_only_if_an_api
 
     assert verdict(mover).has_failed_before is not was_unreachable
     ask_about_failed_claim(mover)
-    assert (not mover.record("main").read().tried_at) is was_unreachable
+    assert (not mover.record("main").read().last_claim.date) is was_unreachable
 
 
 def test_a_claim_cancelled_because_the_vrrp_master_came_back_is_not_reported_as_a_failure(scripted):
@@ -134,7 +134,7 @@ def test_a_claim_cancelled_because_the_vrrp_master_came_back_is_not_reported_as_
 
     scripted.mover.claim("main", 60, superseded=lambda: "the master is back" * (scripted.clock.monotonic() > end))
 
-    assert scripted.mover.record("main").read().problem
+    assert scripted.mover.record("main").read().last_claim.problem
     assert verdict(scripted.mover).exit_status == 0
 
 

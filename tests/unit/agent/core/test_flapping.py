@@ -211,7 +211,7 @@ def test_a_node_whose_service_failed_keeps_a_low_election_priority_for_minutes_a
 
 def test_a_node_whose_claim_failed_keeps_a_low_election_priority_until_the_other_nodes_have_failed_too(trio):
     def fail(mover):
-        mover.record("main").tried("refused", is_transient=False)
+        mover.record("main").store_claim("refused", is_transient=False)
 
     trio.n3.call(fail)
     trio.run(620)

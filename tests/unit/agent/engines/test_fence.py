@@ -25,6 +25,7 @@ from cloudvip.clouds.oci.signing import OciRequest, signed_call
 from cloudvip.core.fencing import Fencing, connect, optional_config
 from cloudvip.core.maintenance import MaintenancePeriod
 from cloudvip.core.mover import Mover
+from cloudvip.core.record import HoldDown
 from cloudvip.engines.pacemaker import fence
 from cloudvip.engines.pacemaker.crm_mon import MAINTENANCE_ATTRIBUTE, fencing_findings
 from cloudvip.report.doctor import doctor
@@ -338,12 +339,12 @@ def test_after_fencing_the_holder_reclaims_the_vips_that_the_fenced_node_had_tak
     assert agent.node.run("claim", "main")[0] == 0
     assert loser.run("claim", "main")[0] == 0
     if let_go:
-        agent.node.mover.record("main").change(yielded_at=agent.clock.monotonic(), split={"vr2": 1})
+        agent.node.mover.record("main").change(HoldDown, began_at=agent.clock.monotonic(), unreachable={"vr2": 1})
 
     assert agent.run("reboot")[0] == 0
 
     assert holders(lab) == {agent.node.vnic(interface) for interface in SUBNETS}
-    assert not agent.node.mover.record("main").read().hold_down(agent.clock.monotonic())
+    assert not agent.node.mover.record("main").read().hold_down.seconds_left(agent.clock.monotonic())
 
 
 def set_maintenance(monkeypatch: pytest.MonkeyPatch, node: str, **by_lifetime: str) -> None:

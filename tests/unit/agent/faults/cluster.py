@@ -8,7 +8,7 @@ from types import SimpleNamespace
 
 from cloudvip.core.config_file import parse
 from cloudvip.core.mover import Mover
-from cloudvip.core.record import RECORD, RecordFile
+from cloudvip.core.record_file import RECORD, RecordFile
 from cloudvip.engines.exchange import decode
 from cloudvip.engines.registry import ENGINES
 from cloudvip.policy import examiner, health
@@ -108,7 +108,7 @@ class Cluster:
             "core.node.State": lambda *_, **__: current().durable,
             "engines.services.threading": threading,
             "engines.worker.threading": threading,
-            "core.record.RecordFile.read": read_once,
+            "core.record_file.RecordFile.read": read_once,
             "engines.keepalived.exchange.decode": decode_once,
             "engines.pacemaker.exchange.decode": decode_once,
             "policy.health._configure_interfaces": lambda _: None,

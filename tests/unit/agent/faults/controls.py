@@ -3,6 +3,7 @@
 
 from cloudvip.base.move_kinds import RECOVERY
 from cloudvip.base.netdev import link_faults
+from cloudvip.core.record import Release
 from cloudvip.policy.decision import MoveDecision
 
 
@@ -20,7 +21,7 @@ def always_leave(cluster):
         new = {(cluster.current().name, address) for address in failed} - has_left_for
         has_left_for.update(new)
         if new:
-            node.record(claim.group).change(trouble="a VIP has failed", lingers=True)
+            node.record(claim.group).change(Release, trouble="a VIP has failed", lingers=True)
         return "a VIP has failed" if new else ""
 
     def decide(situation, limits):

@@ -28,13 +28,13 @@ def test_a_permission_error_from_the_cloud_is_not_taken_for_an_outage_that_clear
     bench, monkeypatch, kind, was_transient, is_kept
 ):
     mover = bench.mover
-    mover.record("main").tried("has failed", was_transient)
+    mover.record("main").store_claim("has failed", was_transient)
 
     for place in (unknown_location(CloudError(kind, "no")), Location(Presence.ELSEWHERE)):
         monkeypatch.setattr(mover, "cloud", Mock(**{"return_value.holders.return_value": {"vip": place}}))
         ask_about_failed_claim(mover)
 
-    assert bool(mover.record("main").read().problem) is is_kept
+    assert bool(mover.record("main").read().last_claim.problem) is is_kept
 
 
 @pytest.mark.parametrize(("failing", "warnings"), [("crm_resource", 2), ("crm_mon", 0), ("", 0)])

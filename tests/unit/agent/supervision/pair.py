@@ -10,7 +10,7 @@ from cloudvip.base.config import Reader
 from cloudvip.base.state import State
 from cloudvip.core.evidence import OF_SERVICE
 from cloudvip.core.failures import Failures
-from cloudvip.core.record import RecordFile
+from cloudvip.core.record_file import RecordFile
 from cloudvip.engines.schedule import MONITOR_EVERY
 from cloudvip.engines.services import ServiceRunner
 
