@@ -152,11 +152,13 @@ def commit(node: LocalNode, claim: Claim) -> int:
         node.netdev.remove(node.netdev.read(), dropped)
     node.state.write_claim(claim)
     file = node.record(name)
-    file.change(Turns, failed=failed_causes(claim))
     record = file.read()
     # A link's state is read afresh, so only the other failures stand until a success.
     failed = failed_claims(claim, record)
-    is_transient = record.last_claim.is_transient and bool(failed) and failed <= record.turns.unanswered
+    # An audit does not ask the peers about a new failure, so the next monitor has to.
+    is_new = not failed <= failed_claims(None, record)
+    file.change(Turns, failed=failed_causes(claim), is_undecided=is_new or record.turns.is_undecided)
+    is_transient = record.last_claim.is_transient and bool(failed) and failed <= file.read().turns.unanswered
     problem = describe({address: claim.pending[address] for address in failed})
     file.store_claim(problem, is_transient, renew=not (before and before.complete))
     return len(dropped)

@@ -11,7 +11,7 @@ from typing import Callable, Dict, Iterator, Mapping, Tuple
 from cloudvip.base import crash
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config
-from cloudvip.base.fitness import BEHIND
+from cloudvip.base.fitness import BEHIND, CHECKED
 from cloudvip.base.move_kinds import FAILBACK, RECOVERY
 from cloudvip.base.process import ProcessError
 from cloudvip.base.state import BusyError
@@ -68,9 +68,12 @@ class Attempt:
             yield True
 
     def _is_ready(self, group: str, peer: HealthMessage) -> bool:
-        is_behind = self.due[group].kind == FAILBACK and peer.fitness[group].has(BEHIND)
-        # A recovery must not wait for an API that may be down. Its targets make a takeover check by themselves.
-        return self.due[group].kind == RECOVERY or (self._token in (peer.answered or ()) and not is_behind)
+        decision, fitness = self.due[group], peer.fitness[group]
+        if decision.kind == RECOVERY:
+            # Doctor would wait for an API that may be down. The target makes a takeover check by itself.
+            return fitness.check == CHECKED or not decision.is_try
+        is_behind = decision.kind == FAILBACK and fitness.has(BEHIND)
+        return self._token in (peer.answered or ()) and not is_behind
 
     def _has_confirmed(self, group: str, peer: HealthMessage) -> bool:
         return group not in self.spent or self.spent[group] in (each.key for each in peer.moves)

@@ -32,6 +32,10 @@ HOLDER, PEER = NODES = "n1", "n2"
 # The time of the holder's failure, halfway between two of Pacemaker's monitors, and the seconds that then count.
 FAILURE, WINDOW = 34, 150
 START_SECONDS, SLOW_SECONDS, TEN_MINUTES = 5, 3, 600
+# The seconds from a peer's repair until the health service begins a planned move: its grace period and one round.
+GRACE = 12
+# The seconds that a question takes if it begins just before a hanging API answers again.
+LONGEST_CALL = 20
 UNKNOWN, REMEMBERED, WORSE = "unknown", "remembered", "WORSE"
 _IN_MEMORY = "/dev/shm"
 _HEADER = f"""\
@@ -43,7 +47,8 @@ _HEADER = f"""\
 # An outcome is: the seconds that A has lost / those that B has lost / the number of moves. A VIP counts as lost while
 # a port or the customers behind it are. The count ends {WINDOW} s after the failure, or ten minutes later if the
 # cloud's refusal ends. Each engine has our outcome, and those of always staying and always leaving. A mark follows if
-# ours is worse than either, for A and then for B, by more than one planned move and one question to the API:
+# ours is worse than either, for A and then for B, by more than one planned move and one question to the API. After the
+# peer's repair, that move includes its grace period, in which only B is down.
 #
 #   {UNKNOWN:10}  no node could know the peer's state before it tried
 #   {REMEMBERED:10}  the same, and the cloud's refusal then counts for ten minutes
@@ -95,7 +100,7 @@ DEFECTS = {
     "service would fail": [_of_peer(cases.BROKEN_SERVICE)],
     "service was repaired": [_of_peer(cases.OLD_FAILURE)],
 }
-# The defects that only a try shows, or whose end only a try shows.
+# The defects that only a try shows, or whose end only a try shows. See also Row.excuse.
 EXCUSES = {
     "is refused A": UNKNOWN,
     "is refused B": UNKNOWN,
@@ -125,8 +130,22 @@ class Row(NamedTuple):
         return Case(NODES, VIPS, faults, served, defects=tuple(DEFECTS[self.defect]), start_seconds=START_SECONDS)
 
     @property
+    def excuse(self):
+        # A silent peer cannot say whether it reaches the API, and here the holder's own answer would mislead.
+        is_api_unknown = self.defect == "is silent" and self.api.startswith("503 to the")
+        # Doctor's failure says that a takeover would fail. That it is wrong here shows only in a try, which a port does
+        # not get.
+        is_false_alarm = self.defect == "fails another step of doctor" and self.failure == "closes B's port"
+        return UNKNOWN if is_api_unknown or is_false_alarm else EXCUSES.get(self.defect)
+
+    @property
+    def grace(self):
+        """The seconds for which a planned move waits first, if the peer is repaired after the holder's failure."""
+        return GRACE * any(FAILURE < each.until < math.inf for each in DEFECTS[self.defect])
+
+    @property
     def end(self):
-        return FAILURE + WINDOW + TEN_MINUTES * (EXCUSES.get(self.defect) == REMEMBERED)
+        return FAILURE + WINDOW + TEN_MINUTES * (self.excuse == REMEMBERED)
 
     def __str__(self):
         return f"{self.failure:15} | {self.defect:28} | {self.api:17} | {self.service:7}"
@@ -184,18 +203,19 @@ def _allowance(engine, service, is_slow):
     return math.ceil(took[0])
 
 
-def is_worse(ours, control, allowance):
+def is_worse(ours, control, allowance, grace):
     """Compare the VIP that was well, and then the other one. A difference within `allowance` counts as none."""
     if abs(ours.well - control.well) > allowance:
         return ours.well > control.well
-    return ours.failed > control.failed + allowance
+    return ours.failed > control.failed + allowance + grace
 
 
 def mark(row, engine, ours, controls):
     allowance = _allowance(engine, row.service, row.api.startswith("takes"))
-    if not any(is_worse(ours, control, allowance) for control in controls):
+    allowance += LONGEST_CALL * row.api.startswith("hangs")
+    if not any(is_worse(ours, control, allowance, row.grace) for control in controls):
         return ""
-    return EXCUSES.get(row.defect, WORSE)
+    return row.excuse or WORSE
 
 
 def line_of(row):
