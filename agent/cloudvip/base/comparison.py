@@ -30,6 +30,7 @@ from cloudvip.base.fitness import (
     UNABLE,
     Fitness,
     Loss,
+    losses_of,
 )
 
 # The number of addresses that a sentence names.
@@ -89,7 +90,8 @@ class Comparison(NamedTuple):
 
 def compare(situation: Situation) -> Comparison:
     """Return the peers to which the holder should leave its group, and why."""
-    peers = situation.peers
+    peers = {name: _with_missed_vips(peer, situation.holder) for name, peer in situation.peers.items()}
+    situation = situation._replace(peers=peers)
     objections = _objections(situation)
     accepted = [name for name in sorted(peers) if name not in objections]
     if not accepted:
@@ -118,6 +120,12 @@ def serves_more(node: Fitness, other: Fitness) -> bool:
     """Return whether `node` could take over, and would serve all that `other` does, and more."""
     serves_less = bool(shortfall(node, other)) or loses_service(node, other)
     return bool(shortfall(other, node)) and not serves_less and not node.has(*UNABLE)
+
+
+def _with_missed_vips(peer: Fitness, holder: Fitness) -> Fitness:
+    """Only a holder finds out which VIPs it has missed. A peer that is out of date too has missed the same."""
+    missed = losses_of(holder.addresses(NOT_CONFIGURED), NOT_CONFIGURED)
+    return peer.with_losses(missed) if peer.has(STALE) else peer
 
 
 def _objections(situation: Situation) -> Dict[str, Objection]:

@@ -13,6 +13,7 @@ from cloudvip.base.fitness import (
     NO_FORWARDING,
     NO_LINK,
     NO_NODE_SERVES,
+    NOT_CONFIGURED,
     OLDER,
     SERVICE_FAILS,
     SILENT_PEER,
@@ -76,6 +77,12 @@ def test_a_defect_that_the_holder_has_too_rules_no_peer_out():
 
 def test_a_vip_that_no_node_can_serve_moves_nothing():
     assert compared(losing(NO_NODE_SERVES, B), n2=Fitness()).targets == []
+
+
+def test_two_nodes_that_have_missed_a_vip_do_not_hand_the_group_to_each_other():
+    holder = losing(NOT_CONFIGURED, B, flaws=(STALE,))
+
+    assert compared(holder, n2=Fitness((STALE,)), n3=Fitness()).targets == ["n3"]
 
 
 def test_a_holder_without_the_api_leaves_only_for_a_peer_that_says_that_it_has_it():

@@ -146,8 +146,9 @@ class _NoVeto:
     def check(self, cluster):
         vips, now, holders = cluster.case.groups[self._group], cluster.simulation.now, cluster.holders(self._group)
         is_exempt = any(cluster.answers[vip][-1][1] or cluster.answers[vip][-1][0] > now - 2 for vip in vips)
-        # Without `ip`, a holder cannot see its links, nor release its addresses.
-        is_exempt = is_exempt or _may_be_held_down(cluster) or _has_defect(cluster, holders, now, [COMMAND], "ip")
+        # Without `ip`, a holder cannot see its links, nor release its addresses, and a claim takes all of its time.
+        lacks_ip = _has_defect(cluster, cluster.nodes, now, [COMMAND], "ip")
+        is_exempt = is_exempt or _may_be_held_down(cluster) or lacks_ip
         is_exempt = is_exempt or any(_is_misled(cluster, node, vip) for node in holders for vip in vips)
         able = () if is_exempt else (n for n in _usable(cluster) if any(_could_serve(cluster, n, v) for v in vips))
         self._since = {node: self._since.get(node, now) for node in able}
@@ -357,6 +358,8 @@ def _honest(cluster):
         # Only the API can tell that a VIP is deleted.
         lost = [vip for vip in lost if not cluster.has_had(cluster.nodes[0], 0, [DELETED], vip.address)]
     reached = [node for node in cluster.nodes if node.has_link(FIRST)]
+    # Only a node that has the change knows of a new VIP.
+    lost = [vip for vip in lost if not all(node.has(cases.MISSED, subject=vip.address) for node in reached)]
     if not lost or not reached or _is_split(cluster):
         return
     answers = {node.name: {"unreachable": True} for node in cluster.nodes}
@@ -369,6 +372,7 @@ def _honest(cluster):
     lines = judge(ClusterStatuses.of(answers, "drawn")).lines()
     for vip in lost:
         is_deleted = cluster.has_had(cluster.nodes[0], 0, [DELETED], vip.address)
-        wanted = " pending: " if cluster.holders(vip.group) and not is_deleted else ""
+        holders = [node for node in cluster.holders(vip.group) if not node.has(cases.MISSED, subject=vip.address)]
+        wanted = " pending: " if holders and not is_deleted else ""
         if not any(vip.address in line and wanted in line for line in lines):
             yield f"Honest: the verdict does not say why {vip.address} is not served: {lines}"
