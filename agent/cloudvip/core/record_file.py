@@ -38,7 +38,10 @@ class RecordFile:
     """
 
     def __init__(self, state: State, durable: State, clock: Clock, group: str) -> None:
-        self._state, self._durable, self._clock, self._group = state, durable, clock, group
+        self._state = state
+        self._durable = durable
+        self._clock = clock
+        self._group = group
 
     def read(self) -> GroupRecord:
         stored = self._state.read(RECORD + self._group)

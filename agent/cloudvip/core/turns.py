@@ -13,8 +13,9 @@ from cloudvip.base.comparison import Comparison, Situation
 from cloudvip.base.fitness import CLAIM_FAILED, NO_LINK, SILENT
 from cloudvip.core.record import NEVER, Turns
 
-# Seconds: the length of a turn, and the time at its beginning in which the holder asks only about a new failure.
+# The length of a turn, in seconds.
 TURN = 30.0
+# Seconds at its beginning in which the holder asks only about a new failure.
 _SETTLING = 4.0
 
 

@@ -38,7 +38,10 @@ class Attempt:
     def __init__(
         self, mover: Mover, config: Config, engine: Engine, exchange: HealthExchange, due: Dict[str, MoveDecision]
     ) -> None:
-        self._mover, self._config, self._engine, self._exchange = mover, config, engine, exchange
+        self._mover = mover
+        self._config = config
+        self._engine = engine
+        self._exchange = exchange
         self.due = due
         self.spent: Dict[str, Tuple[str, int, str]] = {}
         self.failures: Dict[str, str] = {}
@@ -49,7 +52,8 @@ class Attempt:
 
     def step(self, decisions: Mapping[str, MoveDecision], others: Mapping[str, HealthMessage]) -> bool:
         """Go on with this round's decisions and health. Return False when the attempt is over. Raises OSError."""
-        self._decisions, self._others = decisions, others
+        self._decisions = decisions
+        self._others = others
         return next(self._rounds, False)
 
     def _run(self) -> Iterator[bool]:
@@ -68,7 +72,8 @@ class Attempt:
             yield True
 
     def _is_ready(self, group: str, peer: HealthMessage) -> bool:
-        decision, fitness = self.due[group], peer.fitness[group]
+        decision = self.due[group]
+        fitness = peer.fitness[group]
         if decision.kind == RECOVERY:
             # Doctor would wait for an API that may be down. The target makes a takeover check by itself.
             return fitness.check == CHECKED or not decision.is_try
@@ -82,7 +87,8 @@ class Attempt:
         """Wait for all targets. Drop those that are late, or that the latest decision no longer names."""
         deadline = Deadline(self._mover.clock, seconds)
         while True:
-            awaited, is_late = set(), deadline.remaining() <= 0
+            awaited = set()
+            is_late = deadline.remaining() <= 0
             for group, before in list(self.due.items()):
                 latest = self._decisions[group]
                 named = [node for node in latest.targets if node in before.targets and latest.kind == before.kind]

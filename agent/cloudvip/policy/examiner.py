@@ -16,14 +16,18 @@ from cloudvip.report.doctor import doctor, local_verdict
 from cloudvip.report.verdict import NodeVerdict, VerdictReason
 
 _FILE = "verdict"
-# Seconds: the time limit of doctor, which makes dozens of calls to a cloud that may be slow, and a peer's wait for it.
-_TIMEOUT, ANSWER_TIMEOUT = 60, 65
+# Seconds that doctor may take. It makes dozens of calls to a cloud that may be slow.
+_TIMEOUT = 60
+# Seconds for which a peer waits for the verdict.
+ANSWER_TIMEOUT = _TIMEOUT + 5
 # Seconds for which a requested verdict counts: until the slowest peer has answered, and the election is over.
 _VALID = ANSWER_TIMEOUT + 10
 # Seconds between two runs that no peer has requested.
 _PAUSE = 10
-# The length of a token, and how many answered tokens are published.
-_TOKEN, _ANSWERS = 8, 4
+# The length of a token.
+_TOKEN = 8
+# How many answered tokens are published.
+_ANSWERS = 4
 
 
 def new_token() -> str:
@@ -73,11 +77,13 @@ class Examiner:
         if self._run:
             self._collect()
         elif self._waiting:
-            self._answering, self._waiting = self._waiting, set()
+            self._answering = self._waiting
+            self._waiting = set()
             self._validity = Deadline(self._mover.clock, _VALID)
             self._start()
         elif not (self.is_asked or awaits_group):
-            self.verdict, self.has_verdict = [], False
+            self.verdict = []
+            self.has_verdict = False
         elif self.has_verdict and self._pause.remaining() > 0:
             return
         elif self.is_asked and self.verdict:
@@ -88,7 +94,8 @@ class Examiner:
             self._start("--readiness")
 
     def _start(self, *options: str) -> None:
-        self._run, self._limit = new_token(), Deadline(self._mover.clock, _TIMEOUT)
+        self._run = new_token()
+        self._limit = Deadline(self._mover.clock, _TIMEOUT)
         unit = ["systemd-run", "--quiet", "--collect", f"--property=RuntimeMaxSec={_TIMEOUT}"]
         try:
             process.run([*unit, PROGRAM, "health", "--verdict", self._run, *options])
@@ -103,6 +110,9 @@ class Examiner:
             self._finish([VerdictReason(f"its examination takes over {_TIMEOUT} s", "see cloudvip doctor there")])
 
     def _finish(self, verdict: List[VerdictReason]) -> None:
-        self.verdict, self.answered = verdict, [*self.answered, *self._answering][-_ANSWERS:]
+        self.verdict = verdict
+        self.answered = [*self.answered, *self._answering][-_ANSWERS:]
         self.has_verdict = True
-        self._run, self._answering, self._pause = "", set(), Deadline(self._mover.clock, _PAUSE)
+        self._run = ""
+        self._answering = set()
+        self._pause = Deadline(self._mover.clock, _PAUSE)

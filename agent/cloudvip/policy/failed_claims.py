@@ -59,7 +59,8 @@ def settle_unanswered(mover: Mover, claims: Mapping[str, float], api: ApiState) 
     for group, date in claims.items():
         file = mover.record(group)
         record = file.read()
-        last_claim, turns = record.last_claim, record.turns
+        last_claim = record.last_claim
+        turns = record.turns
         if mover.state.has_claim(group) or last_claim.date != date:
             continue
         if api is ApiState.DOWN:

@@ -35,8 +35,11 @@ class GenerationCheck:
     """Compares this node's configuration generation with the peers' generations, to detect a missed change."""
 
     def __init__(self, mover: Mover, config: Config, exchange: HealthExchange) -> None:
-        self._mover, self._config, self._exchange = mover, config, exchange
-        self._generation, self._addresses = generation_of(config), addresses_of(config)
+        self._mover = mover
+        self._config = config
+        self._exchange = exchange
+        self._generation = generation_of(config)
+        self._addresses = addresses_of(config)
 
     def step(self, others: Mapping[str, HealthMessage]) -> None:
         """Call update(), and adjust this node's claims to the withheld VIPs. Raises OSError."""
@@ -80,14 +83,17 @@ class GenerationCheck:
 
     def _is_held_apart(self, name: str, peers: Iterable[HealthMessage]) -> bool:
         """Return whether this node's engine ignores a group's holder, for its router ID or its unknown address."""
-        own, known = self._exchange.routers().get(name), [None, *self._config.site.get("addresses", {}).values()]
+        own = self._exchange.routers().get(name)
+        known = [None, *self._config.site.get("addresses", {}).values()]
         return bool(own) and any(
             peer.routers.get(name, own) != own if name in peer.held else peer.holders.get(name) not in known
             for peer in peers
         )
 
     def _store_newest(self, others: Mapping[str, HealthMessage]) -> None:
-        mover, own, peer = self._mover, self._generation, newest_peer_generation(self._mover)
+        mover = self._mover
+        own = self._generation
+        peer = newest_peer_generation(self._mover)
         is_retracted = peer and peer.node in others and others[peer.node].generation != peer.generation
         # A newer generation replaces the stored one even if this node lacks nothing: the change may have been reverted.
         newer = {
@@ -139,11 +145,14 @@ class GenerationCheck:
 
     def _correct_claim(self, name: str) -> None:
         """Release the claimed VIPs that are withheld now, and claim those that no longer are."""
-        mover, claim, group = self._mover, self._mover.state.held(name), self._config.groups.get(name)
+        mover = self._mover
+        claim = self._mover.state.held(name)
+        group = self._config.groups.get(name)
         # Only the engine may apply a new revision: a run writes the configuration long before it updates the engine.
         if not (claim and group and group.revision == claim.revision):
             return
-        withheld, claimed = set(mover.withheld.read().get(name, ())), self._claimed(name)
+        withheld = set(mover.withheld.read().get(name, ()))
+        claimed = self._claimed(name)
         wanted = {vip.address for vip in group.vips} - withheld
         if claimed & withheld:
             mover.log.warning(f"health: an up-to-date node serves {', '.join(sorted(claimed & withheld))} of {name}")

@@ -24,7 +24,10 @@ class Placement:
     """Decides about the groups that this node holds, and makes one attempt at a time to move those that are due."""
 
     def __init__(self, mover: Mover, config: Config, engine: Engine, exchange: HealthExchange) -> None:
-        self._mover, self._config, self._engine, self._exchange = mover, config, engine, exchange
+        self._mover = mover
+        self._config = config
+        self._engine = engine
+        self._exchange = exchange
         self._attempt: Optional[Attempt] = None
         # By group: the condition of each node, and when this node first saw it; and when the last attempt failed.
         self._since: Dict[str, Dict[Tuple[str, object], float]] = {}
@@ -33,7 +36,8 @@ class Placement:
 
     def step(self, own: HealthMessage, others: Mapping[str, HealthMessage]) -> List[str]:
         """Run one round, and return the groups that are failing back. Raises OSError."""
-        now, failures = self._mover.clock.monotonic(), {}
+        now = self._mover.clock.monotonic()
+        failures = {}
         if any(health.in_run for health in (own, *others.values())):
             self._run_seen_at = now
         # A claim that is still running decides by itself whether to give the group up.
@@ -47,7 +51,8 @@ class Placement:
         if due and not self._attempt:
             self._attempt = Attempt(self._mover, self._config, self._engine, self._exchange, due)
         if self._attempt and not self._attempt.step(decisions, others):
-            failures, self._attempt = self._attempt.failures, None
+            failures = self._attempt.failures
+            self._attempt = None
             self._failed_at.update(dict.fromkeys(failures, now))
         for group, decision in decisions.items():
             self._report(group, decision, own.fitness[group], failures.get(group, ""))

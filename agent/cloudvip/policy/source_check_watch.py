@@ -15,17 +15,20 @@ from cloudvip.report.doctor import source_check
 from cloudvip.report.doctor.node import ExaminedNode
 
 # Seconds between two queries. Clouds limit the calls of a whole account, and OCI needs one for each routed interface.
-HOLDER_EVERY, STANDBY_EVERY = 30.0, 60.0
+HOLDER_EVERY = 30.0
+STANDBY_EVERY = 60.0
 # A repair of all nodes must move nothing, even if a standby notices it first. So after a peer has recovered, a holder
 # with the defect queries this often, which is within the grace period of a move, and for this many seconds.
-_REPAIR_EVERY, _REPAIR_SECONDS = 4.0, 70.0
+_REPAIR_EVERY = 4.0
+_REPAIR_SECONDS = 70.0
 
 
 class SourceCheckWatch:
     """Queries the API in a thread, because the health service must keep publishing while the API hangs."""
 
     def __init__(self, mover: Mover, config: Config) -> None:
-        self._mover, self._config = mover, config
+        self._mover = mover
+        self._config = config
         self._thread: Optional[threading.Thread] = None
         self._began = -math.inf
         self._known: Dict[str, Any] = {}
@@ -38,15 +41,18 @@ class SourceCheckWatch:
         # Only a cloud that delivers each address to one node has such a check.
         if not self._config.exclusive:
             return False
-        mover, before = self._mover, self._known
+        mover = self._mover
+        before = self._known
         fitness = [(node, each) for node, health in others.items() for each in health.fitness.values()]
         unserved = {(node, address) for node, each in fitness for address in each.addresses(NO_FORWARDING)}
         if self._unserved - unserved:
             self._repair = Deadline(mover.clock, _REPAIR_SECONDS)
-        self._unserved, self._known = unserved, source_check.stored(mover.state)
+        self._unserved = unserved
+        self._known = source_check.stored(mover.state)
         is_busy = self._thread and self._thread.is_alive()
         if not is_busy and mover.clock.monotonic() >= self._began + self._interval():
-            self._began, self._thread = mover.clock.monotonic(), crash.start_thread(self._query)
+            self._began = mover.clock.monotonic()
+            self._thread = crash.start_thread(self._query)
         return self._known != before
 
     def _interval(self) -> float:

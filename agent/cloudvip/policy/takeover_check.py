@@ -8,11 +8,12 @@ only when a holder asks for it or would hand its group over, so an idle standby 
 import math
 import os
 import threading
-from typing import Callable, Optional
+from typing import AbstractSet, Callable, Optional
 
 from cloudvip.base import crash
+from cloudvip.base.comparison import Situation, compare
 from cloudvip.base.config import Config
-from cloudvip.base.fitness import CHECKED, CHECKING, NO_API, Fitness
+from cloudvip.base.fitness import CHECKED, CHECKING, NO_API, OLDER, REFUSED_BEFORE, STALE, UNCHECKED, Fitness
 from cloudvip.clouds.driver import CALL_SECONDS
 from cloudvip.core.api import ApiState, ask_api
 from cloudvip.core.mover import Mover
@@ -20,10 +21,21 @@ from cloudvip.engines.engine import Engine
 from cloudvip.engines.exchange import REQUEST_LASTS
 from cloudvip.policy.failed_claims import settle_unanswered, unanswered_claims
 
-# Seconds between two questions to the API: during a check, and otherwise while a claim here has got no answer.
-_INTERVAL, _SLOW_INTERVAL = 5.0, 20.0
+# Seconds between two questions to the API during a check.
+_INTERVAL = 5.0
+# The same without a check, while a claim here has got no answer.
+_SLOW_INTERVAL = 20.0
 # Seconds for which a holder has wanted this node before it runs doctor without being asked.
 _DOCTOR_DELAY = 2.0
+
+
+def is_wanted(standby: Fitness, holder: Fitness, vips: AbstractSet[str]) -> bool:
+    """Return whether a holder would hand its group to a standby in a recovery, unless a takeover check objects."""
+    # A check finds the other flaws afresh, so they must not keep it from running.
+    lasting_flaws = tuple(flaw for flaw in standby.flaws if flaw in (OLDER, STALE, REFUSED_BEFORE))
+    unchecked = standby._replace(flaws=lasting_flaws, check=UNCHECKED)
+    comparison = compare(Situation(vips, holder, {"the standby": unchecked}))
+    return bool(comparison.targets) and not comparison.is_voluntary
 
 
 class TakeoverCheck:
@@ -33,7 +45,9 @@ class TakeoverCheck:
     """
 
     def __init__(self, mover: Mover, config: Config, engine: Engine, on_result: Callable[[], None]) -> None:
-        self._mover, self._config, self._on_result = mover, config, on_result
+        self._mover = mover
+        self._config = config
+        self._on_result = on_result
         self._thread: Optional[threading.Thread] = None
         self._requested_at = self._answered_at = -math.inf
         # The latest result of the present check; None before its first.

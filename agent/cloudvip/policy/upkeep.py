@@ -29,7 +29,8 @@ class Upkeep:
     """The part of the health service that decides when cloudvip-interfaces.service and cloudvip-token.service run."""
 
     def __init__(self, mover: Mover, changes: NetlinkWatcher) -> None:
-        self._mover, self._changes = mover, changes
+        self._mover = mover
+        self._changes = changes
         if changes.problem:
             mover.log.warning(f"health: {changes.problem}; checking the interfaces every {POLL:g} s instead")
         self._token_at = self._check_at = self._repair_at = -math.inf
@@ -41,7 +42,8 @@ class Upkeep:
         """Start what is due; doctor reports whatever cannot be read here. has_changed: a netlink event has arrived."""
         now = self._mover.clock.monotonic()
         if has_changed or now >= self._check_at or config is not self._config:
-            self._check_at, self._config = now + POLL, config
+            self._check_at = now + POLL
+            self._config = config
             with contextlib.suppress(ConfigError, NetdevError, ProcessError):
                 filter_events(self._changes, config)
                 self._check_interfaces(config, now)
@@ -52,14 +54,17 @@ class Upkeep:
                     _start("cloudvip-token")
 
     def _check_interfaces(self, config: Config, now: float) -> None:
-        before, self._drift = self._drift, _drift(self._mover, config)
+        before = self._drift
+        self._drift = _drift(self._mover, config)
         if self._drift != before:
-            self._repair_at, self._back_off = now, _FIRST_BACK_OFF
+            self._repair_at = now
+            self._back_off = _FIRST_BACK_OFF
         if not self._drift:
             self._check_at = now + POLL if self._changes.problem else math.inf
             return
         if now >= self._repair_at:
-            self._repair_at, self._back_off = now + self._back_off, min(POLL, 2 * self._back_off)
+            self._repair_at = now + self._back_off
+            self._back_off = min(POLL, 2 * self._back_off)
             if not self._mover.maintenance.in_force():
                 _start("cloudvip-interfaces")
         self._check_at = self._repair_at
@@ -67,8 +72,10 @@ class Upkeep:
 
 def _drift(mover: Mover, config: Config) -> List[str]:
     """Return what `cloudvip interfaces apply` would change. Raises ConfigError, NetdevError and ProcessError."""
-    kernel, desired = interfaces.InterfaceConfigurator(mover.clock), interfaces.vip_interfaces(config.file)
-    current, vips = kernel.read(desired), {vip.address for group in config.groups.values() for vip in group.vips}
+    kernel = interfaces.InterfaceConfigurator(mover.clock)
+    desired = interfaces.vip_interfaces(config.file)
+    current = kernel.read(desired)
+    vips = {vip.address for group in config.groups.values() for vip in group.vips}
     return [
         *interfaces.plan(desired, current),
         *interfaces.reply_table_differences(desired, current),

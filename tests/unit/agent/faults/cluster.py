@@ -116,7 +116,7 @@ class Cluster:
             "policy.health.Upkeep": lambda *_: SimpleNamespace(step=lambda *_: None),
             "policy.fitness.SERVING": serving,
             "policy.health.active_engine": lambda _: ENGINES[self.engine.name],
-            "policy.health.is_playbook_running": lambda _: False,
+            "policy.health_loop.is_playbook_running": lambda _: False,
             "report.doctor._STEPS": steps,
             "report.doctor.links.sysctl": lambda _: "",
             "report.status.service_states": lambda *_: {},

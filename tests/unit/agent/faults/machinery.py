@@ -8,7 +8,7 @@ from cloudvip.base.fitness import Loss
 from cloudvip.base.netdev import NetdevError
 from cloudvip.base.process import ProcessError, TimedOutError
 from cloudvip.core.evidence import OF_SERVICE, record_evidence
-from cloudvip.policy import health
+from cloudvip.policy import fitness, health
 from cloudvip.report.verdict import UNKNOWN, UNSERVED
 
 from tests.unit.agent.faults import cases
@@ -21,11 +21,11 @@ _RESTART, _WATCHDOG, _SLOW = {HEALTH: 2, "vrrp": 0.1}, 60, 3
 class Machinery:
     def __init__(self, cluster):
         self._cluster, self._simulation, self._mains = cluster, cluster.simulation, {}
-        self._random, self._fitness_of = random.Random(0), health.fitness_of
+        self._random, self._fitness_of = random.Random(0), fitness.fitness_of
         clock = SimpleNamespace(time=self._wall_clock, monotonic=self._simulation.monotonic)
         clock.sleep, clock.clock_gettime = self._simulation.sleep, self._simulation.clock_gettime
         cluster.patch("base.clock.time", clock)
-        cluster.patch("policy.health.fitness_of", self._fitness)
+        cluster.patch("policy.health_loop.fitness_of", self._fitness)
 
     def _wall_clock(self):
         wrong = self._cluster.current().has(cases.CLOCK)

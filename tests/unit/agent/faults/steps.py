@@ -132,7 +132,7 @@ class SteppedCluster(Cluster):
             "policy.examiner.doctor": examine,
             "policy.fitness.SERVING": (*fitness.SERVING, probe),
             "policy.fitness.connections": lambda *_: own().sync,
-            "policy.health.is_playbook_running": lambda _: self.in_run,
+            "policy.health_loop.is_playbook_running": lambda _: self.in_run,
             "policy.health.os": SimpleNamespace(stat=lambda _: SimpleNamespace(st_mtime_ns=own().version)),
             "report.doctor._STEPS": (*vars(doctor)["_STEPS"], lambda _: own().findings),
         }.items():

@@ -19,7 +19,7 @@ from cloudvip.core.maintenance import MaintenancePeriod
 from cloudvip.engines.exchange import HealthMessage, decode
 from cloudvip.engines.pacemaker import exchange
 from cloudvip.policy import fitness, health
-from cloudvip.policy.health import is_playbook_running
+from cloudvip.policy.health_loop import is_playbook_running, revision_of
 from cloudvip.report.doctor import staying
 from cloudvip.report.metrics import metrics
 from hypothesis import given
@@ -107,7 +107,7 @@ def test_a_playbook_run_delays_the_handover_from_a_faulty_node_by_a_minute_at_mo
 
 
 def test_a_playbook_s_expired_lease_file_does_not_count_as_a_running_playbook(bench, tmp_path, monkeypatch):
-    monkeypatch.setattr("cloudvip.policy.health._RUN_LEASE", str(tmp_path / "lease"))
+    monkeypatch.setattr("cloudvip.policy.health_loop._RUN_LEASE", str(tmp_path / "lease"))
     (tmp_path / "lease").write_text("a run\n60\n")
     assert is_playbook_running(bench.clock)
 
@@ -141,7 +141,7 @@ def test_expired_moves_are_dropped_from_the_health_message(pair):
 def test_the_configuration_digest_of_a_node_changes_with_its_routing_settings_and_agent_version(bench):
     def revision(**keys):
         bench.config_file.write_text(json.dumps({**base, **keys}))
-        return health.revision_of(bench.mover.config())
+        return revision_of(bench.mover.config())
 
     def routing(via="10.0.0.1", destination="172.16.1.0/24", **keys):
         networks = [{"name": "customer", "destination": destination, "via": via}]

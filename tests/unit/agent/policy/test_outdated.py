@@ -10,6 +10,7 @@ from cloudvip.base.generation import Generation, generation_of
 from cloudvip.base.model import Outcome
 from cloudvip.engines.exchange import HealthExchange, HealthMessage, decode
 from cloudvip.policy import health
+from cloudvip.policy.health_loop import HealthLoop
 from cloudvip.report.doctor import doctor
 from cloudvip.report.metrics import metrics
 
@@ -38,7 +39,7 @@ class Node(HealthExchange):
         self.restart()
 
     def restart(self):
-        self._watcher = health.HealthLoop(self.mover, self.mover.config(), Mock(), self)
+        self._watcher = HealthLoop(self.mover, self.mover.config(), Mock(), self)
 
     def query(self):
         return self.others

@@ -1,0 +1,267 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""One round of the health service: read the peers' health, publish this node's, and move the groups that are due."""
+
+import contextlib
+import hashlib
+from typing import Any, Dict, Mapping, Set
+
+from cloudvip.base.clock import Clock, Deadline
+from cloudvip.base.config import Config
+from cloudvip.base.fitness import (
+    CLAIM_FAILED,
+    FLAPPING,
+    NO_LINK,
+    NOT_CONFIGURED,
+    UNCERTAIN,
+    UNFIT,
+    Fitness,
+    losses_of,
+)
+from cloudvip.base.generation import generation_of
+from cloudvip.base.process import ProcessError
+from cloudvip.base.state import HINTS, MOVING
+from cloudvip.core.budget import MoveBudget
+from cloudvip.core.mover import Mover
+from cloudvip.core.pins import Pin, merge_pins
+from cloudvip.core.router.settings import routing_of
+from cloudvip.core.services import starting_groups
+from cloudvip.engines.engine import Engine
+from cloudvip.engines.exchange import TAKEOVER_CHECK, HealthExchange, HealthMessage
+from cloudvip.engines.peers import peers
+from cloudvip.policy.decision import failback_reason
+from cloudvip.policy.deliveries import with_deliveries
+from cloudvip.policy.examiner import Examiner
+from cloudvip.policy.failed_claims import forget_needless_failures
+from cloudvip.policy.fitness import Probe, fitness_of, probe, with_losses, without_link
+from cloudvip.policy.last_choice import Election, is_last_choice
+from cloudvip.policy.outdated import GenerationCheck, addresses_of
+from cloudvip.policy.placement import Placement
+from cloudvip.policy.source_check_watch import SourceCheckWatch
+from cloudvip.policy.takeover_check import TakeoverCheck, is_wanted
+
+# Seconds between two rounds.
+ROUND = 2.0
+# The same while a peer waits for this node's verdict.
+_SHORT_ROUND = 0.25
+# Seconds between two probes if no netlink event arrives.
+_PROBE_EVERY = 30.0
+# A playbook's controller renews this file. Its second line is the uptime, in seconds, at which the lease expires.
+_RUN_LEASE = "/run/cloudvip-run.lock"
+
+
+def revision_of(config: Config) -> str:
+    """Return a digest of the VIP groups, routing, failback and agent version."""
+    routing = routing_of(config)
+    work = [
+        sorted((name, group.revision) for name, group in config.groups.items()),
+        sorted(config.routed),
+        [(s.vip.address, s.snat, s.isolated, [n._replace(via="") for n in s.networks]) for s in routing.subnets],
+        [(alias.vip.address, alias.inside) for alias in routing.aliases],
+        routing.sync and routing.sync.group,
+        sorted(config.preferred_nodes.items()),
+        config.site.get("program"),
+    ]
+    return hashlib.sha256(repr(work).encode("utf-8")).hexdigest()[:12]
+
+
+class HealthLoop:
+    """The state of the health service's loop. A new instance is made when the configuration or the engine changes."""
+
+    def __init__(self, mover: Mover, config: Config, engine: Engine, exchange: HealthExchange) -> None:
+        self._mover = mover
+        self._config = config
+        self._engine = engine
+        self._exchange = exchange
+        self._message = HealthMessage(revision_of(config), {}, (), generation_of(config), addresses_of(config))
+        self._probed = Probe()
+        self._probed_at = -_PROBE_EVERY
+        self._last_choice: Set[str] = set()
+        self._preferring = [group for group, node in config.preferred_nodes.items() if node == config.node]
+        # The VIPs of the held groups whose failure has made this node request a takeover check.
+        self._reported_failures: Set[str] = set()
+        self._generation_check = GenerationCheck(mover, config, exchange)
+        self._source_check_watch = SourceCheckWatch(mover, config)
+        self._takeover_check = TakeoverCheck(mover, config, engine, self._wake)
+        self._examiner = Examiner(mover)
+        self._placement = Placement(mover, config, engine, exchange)
+        exchange.renew = self._renewed
+        for group in config.groups:
+            mover.record(group).create()
+
+    def step(self, has_changed: bool) -> None:
+        """Run one round: read the peers' health, update this node's, move groups if due, and publish the result.
+
+        has_changed: a netlink event has arrived since the last round. Raises ConfigError and OSError.
+        """
+        mover = self._mover
+        if self._exchange.interrupt:
+            self._exchange.interrupt.is_woken = False
+        requests = self._exchange.requests()
+        others = self._exchange.cached()
+
+        self._generation_check.step(others)
+        forget_needless_failures(mover, self._config, self._message, others)
+        budget = MoveBudget(mover)
+        budget.merge(move for health in others.values() for move in health.moves)
+        pins = merge_pins(mover, self._config.node, (health.pins for health in others.values()))
+
+        has_changed |= self._source_check_watch.step(others)
+        has_changed |= self._examine(requests, others, pins)
+        if has_changed or mover.clock.monotonic() >= self._probed_at + self._probe_interval(others):
+            self._probe()
+
+        own = self._refreshed(others)._replace(
+            answered=self._examiner.answered,
+            routers=self._exchange.routers(),
+            holders={g: at for at, node in peers(self._config).items() if node in others for g in others[node].held},
+            in_run=is_playbook_running(mover.clock),
+            pins=pins,
+        )
+        self._message = own._replace(failing_back=self._placement.step(own, others), moves=budget.moves())
+        is_awaited = self._examiner.is_busy or self._awaits_doctor()
+        self._publish(others, _SHORT_ROUND if is_awaited else ROUND)
+
+    def _wake(self) -> None:
+        """Have the next round begin now. Any thread may call this."""
+        if self._exchange.interrupt:
+            self._exchange.interrupt.wake()
+
+    def _examine(self, requests: Set[str], others: Mapping[str, HealthMessage], pins: Mapping[str, Pin]) -> bool:
+        """Go on with the takeover check and the runs of doctor. Return whether a peer now needs a fresh probe."""
+        check = self._takeover_check
+        examiner = self._examiner
+        for_doctor = {token for token in requests if not token.startswith(TAKEOVER_CHECK)}
+        wanted = (self._is_wanted(group, holder) for holder in others.values() for group in holder.held)
+        has_begun = check.step(is_requested=requests != for_doctor, is_wanted=any(wanted))
+
+        unpinned = {group for health in others.values() for group in health.held if not pins.get(group, Pin()).node}
+        awaits_failback = not unpinned.isdisjoint(self._preferring)
+        was_busy = examiner.is_busy
+        examiner.step(for_doctor, awaits_group=awaits_failback or check.needs_doctor)
+        return has_begun or (was_busy and not examiner.is_busy)
+
+    def _awaits_doctor(self) -> bool:
+        return self._takeover_check.waits_for_doctor and not self._examiner.has_verdict
+
+    def _is_wanted(self, group: str, holder: HealthMessage) -> bool:
+        if group in self._message.held or group not in self._message.fitness:
+            return False
+        own = self._message.fitness_for(group, holder.generation)
+        return is_wanted(own, holder.fitness.get(group, Fitness()), self._vips(group))
+
+    def _vips(self, group: str) -> Set[str]:
+        return {vip.address for vip in self._config.groups[group].vips}
+
+    def _probe_interval(self, others: Mapping[str, HealthMessage]) -> float:
+        """Not every change causes a netlink event, so probe more often while a move may depend on the result."""
+        nodes = self._message, *others.values()
+        has_defect = any(each.fitness.get(group, Fitness()).defects for each in nodes for group in each.held)
+        return 2 * ROUND if has_defect or self._takeover_check.is_running else _PROBE_EVERY
+
+    def _publish(self, others: Mapping[str, HealthMessage], seconds: float) -> None:
+        """Publish this node's health for `seconds`, and again as soon as a link or an address changes.
+
+        A holder that has lost a link reads the peers' health at once, and must learn whether they have lost it too.
+        """
+        pause = Deadline(self._mover.clock, seconds)
+        interrupt = self._exchange.interrupt
+        while True:
+            own = self._message
+            self._mover.state.update(HINTS, {group: self._hints(group, others) for group in own.fitness})
+            # A holder is never the last choice: the engine might move its group to a node of unknown health.
+            on_standby = (group for group in own.fitness if group not in own.held)
+            self._last_choice = {group for group in on_standby if is_last_choice(self._election(group, others))}
+            self._request_check_of_new_failures()
+            self._exchange.publish(own, self._last_choice, max(0.0, pause.remaining()))
+            if interrupt is None or interrupt.is_woken or pause.remaining() <= 0:
+                return
+            self._probed = self._probed._replace(without_link=without_link(self._config, self._mover.interfaces()))
+            self._message = self._refreshed(others)
+
+    def _request_check_of_new_failures(self) -> None:
+        """Have the standbys begin their takeover checks now, because Pacemaker's monitor may come 5 s later."""
+        own = self._message
+        held = (own.fitness[group] for group in own.held if group in own.fitness)
+        failed = {address for fitness in held for address in fitness.addresses(NO_LINK, CLAIM_FAILED)}
+        if failed - self._reported_failures:
+            # The monitor asks too.
+            with contextlib.suppress(ProcessError):
+                self._exchange.request_takeover_check()
+        self._reported_failures = failed
+
+    def _refreshed(self, others: Mapping[str, HealthMessage]) -> HealthMessage:
+        """Return the latest message with what this node holds and can serve now."""
+        mover = self._mover
+        held = mover.state.claimed_groups()
+        # First, because the fitness depends on the deliveries.
+        return with_deliveries(mover, self._config, self._message, others)._replace(
+            held=held,
+            starting=starting_groups(self._config.file, mover.state, held),
+            fitness=self._fitness(others),
+        )
+
+    def _renewed(self, message: HealthMessage) -> HealthMessage:
+        """Return a message with the present state of the links. This runs in the thread that answers the peers."""
+        mover = self._mover
+        groups = self._config.groups
+        probed = self._probed._replace(without_link=without_link(self._config, mover.interfaces()))
+        fitness = {name: with_losses(each, mover, groups[name], probed) for name, each in message.fitness.items()}
+        return message._replace(fitness=fitness)
+
+    def _probe(self) -> None:
+        before = self._probed
+        self._probed = probe(self._mover, self._config)
+        self._probed_at = self._mover.clock.monotonic()
+        if self._probed.reasons and self._probed.reasons != before.reasons:
+            self._mover.log.warning(f"health: cannot serve all VIPs: {self._probed.reasons[0].text}")
+        elif before.reasons and not self._probed.reasons:
+            self._mover.log.info("health: can serve all groups again")
+
+    def _fitness(self, others: Mapping[str, HealthMessage]) -> Dict[str, Fitness]:
+        state = self._mover.state
+        fitness = fitness_of(self._mover, self._config, self._engine, self._probed, self._examiner.verdict)
+        for group, addresses in self._generation_check.missed_vips(others).items():
+            fitness[group] = fitness[group].with_losses(losses_of(addresses, NOT_CONFIGURED))
+        for group in [group for group in fitness if not state.has_claim(group)]:
+            fitness[group] = self._takeover_check.applied_to(fitness[group], self._awaits_doctor())
+            # An administrator's move pins the group only at its end, and no failback may begin before that.
+            if group in self._preferring and state.is_locked(MOVING + group):
+                fitness[group] = fitness[group].with_flaw(UNCERTAIN, "it is still moving the group")
+        return fitness
+
+    def _election(self, group: str, others: Mapping[str, HealthMessage]) -> Election:
+        holder = next((health for health in others.values() if group in health.held), None)
+        generation = (holder or self._message).generation
+        nodes = {**others, self._config.node: self._message}
+        return Election(
+            node=self._config.node,
+            vips=self._vips(group),
+            holder=holder.fitness.get(group, Fitness()) if holder else Fitness(),
+            standbys={
+                name: each.fitness_for(group, generation) for name, each in nodes.items() if group not in each.held
+            },
+            silent=set(peers(self._config).values()).difference(others),
+            has_holder=holder is not None,
+            starting=holder is not None and group in holder.starting,
+            is_in_move=self._examiner.is_asked and not self._engine.chooses_target,
+            was_last_choice=group in self._last_choice,
+        )
+
+    def _hints(self, group: str, others: Mapping[str, HealthMessage]) -> Dict[str, Any]:
+        own = self._message.fitness[group]
+        rivals = [health.fitness.get(group, Fitness()) for health in others.values()]
+        hints: Dict[str, Any] = {"flaws": list(own.flaws), "losses": sorted(map(list, own.losses))}
+        if all(peer.has(FLAPPING, UNFIT) for peer in rivals):
+            hints["flaps_on_peer"] = any(peer.has(FLAPPING) for peer in rivals)
+        if group in self._preferring and any(group in health.failing_back for health in others.values()):
+            hints["failback"] = failback_reason(self._config.node, self._config.failback_delay)
+        return hints
+
+
+def is_playbook_running(clock: Clock) -> bool:
+    """Return whether a playbook is running on this node: its lease exists and has not expired."""
+    try:
+        with open(_RUN_LEASE, "rb") as stream:
+            return int(stream.readlines()[1]) > clock.uptime()
+    except (OSError, IndexError, ValueError):
+        return False
