@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Compare this version with release 0.7.0: the duration of a takeover and a move, and failovers' outages."""
+"""Compare this version with release 0.9.0: the duration of a takeover and a move, and failovers' outages."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ def monitor(site: Site) -> float:
 
 
 def takeovers(before: Site, now: Site, repetitions: int) -> list[Measure]:
-    """Time the resource agent's start and monitor actions, alternating between release 0.7.0 and this version.
+    """Time the resource agent's start and monitor actions, alternating between release 0.9.0 and this version.
 
     Pacemaker is in maintenance mode meanwhile.
     """
@@ -81,7 +81,7 @@ def cut_power(site: Site) -> float:
 
 
 def failovers(before: Site, now: Site, repetitions: int) -> list[Measure]:
-    """Measure the VIPs' outage after a power cut, alternating between release 0.7.0 and this version."""
+    """Measure the VIPs' outage after a power cut, alternating between release 0.9.0 and this version."""
     theirs: list[float] = []
     ours: list[float] = []
     turns(repetitions, lambda: theirs.append(cut_power(before)), lambda: ours.append(cut_power(now)))

@@ -9,10 +9,12 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
-from bench.provisioning import BASELINE, earlier_release
+from bench.provisioning import earlier_release
 from bench.rig import COMMAND, ROOT, host
 from bench.stats import Measure, Series, Unit
 
+_RELEASE = "514825ec"
+_BASELINE = "release 0.7.0"
 ENGINE_UNITS = ("corosync", "pacemaker", "keepalived")
 _NODES = ("vr1", "vr2", "vr3")
 # Seconds: each timer fires in this time. Before it, a node has to calm down after the playbook's run.
@@ -50,12 +52,12 @@ def _total(usage: Usage, key: str, unit: Unit, of_engine: bool = False) -> Serie
 def _measures(engine: str, role: str, ours: Usage, theirs: Usage) -> Iterator[Measure]:
     title = f"idle {role}, {engine}"
     cpu, cpu_before = (_total(usage, "percent", "%") for usage in (ours, theirs))
-    yield Measure(f"{title}: share of a core", BASELINE, cpu, cpu_before, _CPU_BUDGETS[role])
+    yield Measure(f"{title}: share of a core", _BASELINE, cpu, cpu_before, _CPU_BUDGETS[role])
     yield Measure("  the same", "the engine", cpu, _total(ours, "percent", "%", of_engine=True), None)
     for unit in sorted(ours["percent"].keys() - set(ENGINE_UNITS)):
         before = theirs["percent"].get(unit)
         now = Series((ours["percent"][unit],), "%")
-        yield Measure(f"  {unit}", BASELINE, now, Series((before,), "%") if before else None, None)
+        yield Measure(f"  {unit}", _BASELINE, now, Series((before,), "%") if before else None, None)
     memory, of_engine = (_total(ours, "megabytes", "MB", each) for each in (False, True))
     yield Measure(f"{title}: memory", "the engine", memory, of_engine, None)
     counts: tuple[tuple[str, Unit, int], ...] = (("processes", "/min", _PROCESSES), ("lines", "/h", _LINES))
@@ -63,12 +65,12 @@ def _measures(engine: str, role: str, ours: Usage, theirs: Usage) -> Iterator[Me
         count, count_before = (Series((usage[key],), per) for usage in (ours, theirs))
         name = f"{title}: {'journal lines' if key == 'lines' else key}"
         yield Measure(name, "", count, None, budget if role == "standby" else None)
-        yield Measure("  the same", BASELINE, count, count_before, None)
+        yield Measure("  the same", _BASELINE, count, count_before, None)
 
 
 def idle(engine: str) -> list[Measure]:
     """Build routers with both versions, and watch them at the same time. Raises BenchError."""
-    labs = {("lab", "--name", "now"): ROOT, ("lab",): earlier_release()}
+    labs = {("lab", "--name", "now"): ROOT, ("lab",): earlier_release(_RELEASE)}
     try:
         with ThreadPoolExecutor() as pool:
             watches = list(pool.map(lambda lab: _build(lab, labs[lab], engine), labs))

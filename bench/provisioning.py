@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Compare the duration of playbook runs between this version and release 0.7.0, on three nodes each."""
+"""Compare the duration of playbook runs between this version and release 0.9.0, on three nodes each."""
 
 from __future__ import annotations
 
@@ -17,8 +17,8 @@ from typing import NamedTuple
 from bench.rig import CACHE, ROOT, BenchError, host
 from bench.stats import Measure, Series
 
-_RELEASE = "514825ec"
-BASELINE = "release 0.7.0"
+_RELEASE = "978522ec"
+BASELINE = "release 0.9.0"
 # Two runs of the same playbook differ by up to a fifth.
 _BUDGET = 1.2
 _INVENTORY = "inventory/lab"
@@ -126,7 +126,7 @@ def earlier_release(commit: str = _RELEASE) -> Path:
 
 
 def first_runs(before: Site, now: Site) -> list[Measure]:
-    """Time the playbook run that builds a cluster, first with release 0.7.0 and then with this version."""
+    """Time the playbook run that builds a cluster, first with release 0.9.0 and then with this version."""
     theirs, ours = (Series((site.build().wall,), "s") for site in (before, now))
     return [Measure("first run, once", BASELINE, ours, theirs, None)]
 

@@ -22,7 +22,8 @@ def open_ports(cluster):
 
 
 @on_bare(
-    release("3bb9b85a", "keepalived"),
+    release("978522ec", "keepalived"),
+    soak(release("3bb9b85a", "keepalived")),
     soak(release("514825ec", "keepalived")),
     soak(release("3752d82d", "keepalived")),
 )

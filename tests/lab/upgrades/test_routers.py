@@ -69,8 +69,10 @@ def test_routers_are_upgraded_fail_over_and_are_removed(cluster, lab):
 
 
 @on_bare(
-    routers("3bb9b85a", "pacemaker"),
-    routers("3bb9b85a", "keepalived"),
+    routers("978522ec", "pacemaker"),
+    routers("978522ec", "keepalived"),
+    soak(routers("3bb9b85a", "pacemaker")),
+    soak(routers("3bb9b85a", "keepalived")),
     soak(routers("514825ec", "pacemaker")),
     soak(routers("514825ec", "keepalived")),
 )
