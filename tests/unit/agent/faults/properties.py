@@ -340,7 +340,11 @@ def seconds_lost(changes, since, until):
 
 
 def _whole_again(cluster):
+    # A holder that has missed a VIP hands it over by a planned move.
+    cannot_move = _has_defect(cluster, cluster.nodes, cluster.simulation.now, _HIDING)
     for vip in cluster.case.vips:
+        if cannot_move and _has_defect(cluster, cluster.holders(vip.group), 0, [cases.MISSED], vip.address):
+            continue
         if (_up_since(cluster, vip) or cluster.simulation.now) > cluster.case.changes[-1] + WHOLE_WITHIN:
             yield f"Whole again: {vip.address} is not served in time"
     for group in cluster.case.groups:
