@@ -4,7 +4,7 @@
 The claim, the monitor, the health service and the standbys all call compare(), and differ only in the facts that they
 bring. A group moves only for a gain:
 
-- While the holder serves nothing, a try costs nothing. Only a fresh fact rules a peer out.
+- While the holder serves nothing, a move costs nothing. Only a fresh fact rules a peer out.
 - While the holder serves a part, that part is at stake. A peer is ruled out if it is known to serve less of it. Any
   other peer that may serve more gets a try.
 """
@@ -42,7 +42,7 @@ class Situation(NamedTuple):
 
     vips: the addresses of the group.
     has_had_turn: the holder has served nothing for a whole turn, so the peers' failed claims no longer count.
-    silent_peers_are_due: a peer that does not answer has not had its try for the holder's present failure or turn.
+    silent_peers_are_due: a peer that does not answer may get the group. It may only once for each failure or turn.
     """
 
     vips: AbstractSet[str]
@@ -106,7 +106,7 @@ def compare(situation: Situation) -> Comparison:
 
 
 def shortfall(node: Fitness, other: Fitness) -> Set[Loss]:
-    """Return the losses of `node` that `other` does not have: what the clients get only from `other`."""
+    """Return by what `node` falls short of `other`: the losses that the clients would not have with `other`."""
     down = other.down
     return {loss for loss in node.defects if loss.address not in down and loss not in other.losses}
 
@@ -132,9 +132,10 @@ def _objections(situation: Situation) -> Dict[str, Objection]:
     """Return the objection to each peer that has one."""
     found = {name: _objection(situation, peer) for name, peer in situation.peers.items()}
     objections = {name: objection for name, objection in found.items() if objection}
-    electable = [name for name in objections if not situation.peers[name].has(BARRED, BANNED, MAY_BE_OFF)]
-    if electable and not situation.serves_nothing:
-        text = f"may be off, and the group would then go to {electable[0]}"
+    # keepalived takes no target. If the wanted peer is off, it elects one of those that we have ruled out.
+    unwanted = [name for name in objections if not situation.peers[name].has(BARRED, BANNED, MAY_BE_OFF)]
+    if unwanted and not situation.serves_nothing:
+        text = f"may be off, and the group would then go to {unwanted[0]}"
         for name, peer in situation.peers.items():
             if peer.has(MAY_BE_OFF):
                 objections.setdefault(name, Objection(text))
@@ -184,7 +185,7 @@ def _while_a_part_is_served(situation: Situation, peer: Fitness) -> Optional[Obj
 
 
 def _without_api(holder: Fitness, peer: Fitness) -> Optional[Objection]:
-    """Object to a peer that could not claim the VIPs. Without its own word on that, the holder's API stands for its."""
+    """Object to a peer that could not claim the VIPs. If it has not said, assume that it fares as the holder does."""
     if peer.has(NO_API):
         return Objection("cannot reach the cloud's API", may_pass=True)
     if peer.check == CHECKING:

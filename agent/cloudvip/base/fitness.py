@@ -16,7 +16,9 @@ _DOWN = (NO_LINK, CLAIM_FAILED, NOT_CONFIGURED, NO_NODE_SERVES)
 # With this cause, only the routed clients are lost. Any other cause names a closed port, the same way on all nodes.
 NO_FORWARDING = "forwarding"
 
-# The flaws, which concern the whole group.
+# The flaws, which concern the whole group. Only BARRED, BANNED, SERVICE_FAILS, NO_API and OLDER keep a recovery from a
+# node. The others rank the standbys, or prevent a voluntary move.
+
 # The node fails `cloudvip doctor`.
 UNFIT = "unfit"
 # Accompanies UNFIT if the node cannot be elected now: it is in maintenance, fails a check, or its engine is stopped.
@@ -39,7 +41,7 @@ SUSPECT = "suspect"
 FLAPPING = "flapping"
 # The latest claim, or start of an essential service, has failed on the node, however long ago.
 UNPROVEN = "unproven"
-# An essential service has failed on the node, or could not start there.
+# An essential service has failed on the node, or doctor finds that it could not start, as when its unit is missing.
 SERVICE_FAILS = "service fails"
 # The node has asked the cloud's API, and has got no usable answer.
 NO_API = "no api"
@@ -51,7 +53,7 @@ BANNED = "banned"
 # The flaws that a holder adds to what a peer reports.
 # The peer has missed a change that the holder has.
 OLDER = "older"
-# Neither the peer's health service nor its engine answers.
+# With keepalived: nothing answers on a silent peer, so it is probably dead.
 MAY_BE_OFF = "may be off"
 
 # The sets of flaws by which the policy judges a node.
@@ -120,7 +122,7 @@ class Fitness(NamedTuple):
 
     @property
     def defects(self) -> Set[Loss]:
-        """The losses that another node might not have."""
+        """The losses that are defects of this node: another one might not have them."""
         return {loss for loss in self.losses if loss.cause != NO_NODE_SERVES}
 
     def with_flaw(self, flaw: str, reason: str = "", temporary: bool = True) -> "Fitness":

@@ -1,8 +1,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Let the claim and the monitor give a group up when a VIP fails: collect the facts, compare, and store the result.
 
-Giving up means that the operation fails, so that the engine elects another node. The decisions are those of turns.py
-and base/comparison.py.
+The decisions are those of turns.py and base/comparison.py. A claim that gets no VIP, or only some, succeeds with those
+VIPs pending unless the group is given up. The monitor runs every 5 s, and the audit claims pending VIPs again.
+
+Giving up means that the operation fails, so that the engine elects another node. If no other node is alive, nothing
+moves and nothing is released: keepalived's holder waits for the adverts of a new master, and Pacemaker reports such a
+peer as BARRED beforehand.
 """
 
 from typing import AbstractSet, Optional, Sequence

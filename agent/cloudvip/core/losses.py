@@ -36,7 +36,8 @@ def failed_claims(claim: Optional[Claim], record: GroupRecord) -> Set[str]:
     causes = failed_causes(claim) if claim else record.turns.failed
     of_cloud = {address for address, cause in causes.items() if cause in (Cause.REFUSED.value, Cause.NO_ANSWER.value)}
     of_kernel = {address for address, cause in causes.items() if cause == Cause.ADDRESS.value}
-    # The cloud goes on delivering a VIP to its last holder, whatever it has answered since.
+    # The cloud goes on delivering a VIP to its last holder, whatever it has answered since, unless an audit has
+    # found it elsewhere or unassigned.
     return of_cloud.difference(record.delivery.addresses) | of_kernel
 
 

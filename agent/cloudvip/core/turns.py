@@ -44,18 +44,20 @@ def plan_question(situation: Situation, turns: Turns, known: AbstractSet[str], n
     """Return whether to ask the peers. known: the addresses about whose failure they have been asked."""
     failed = situation.holder.addresses(NO_LINK, CLAIM_FAILED)
     is_news = not failed <= known
-    is_unanswered = bool(failed) and (is_news or turns.is_undecided)
+    lacks_conclusion = bool(failed) and (is_news or turns.is_undecided)
     if not (failed and situation.serves_nothing):
-        without_turn = turns._replace(ends_at=NEVER, last=0, is_undecided=is_unanswered)
-        return Question(without_turn, is_due=is_unanswered, is_news=is_news, silent_peers_are_due=is_unanswered)
+        without_turn = turns._replace(ends_at=NEVER, last=0, is_undecided=lacks_conclusion)
+        return Question(without_turn, is_due=lacks_conclusion, is_news=is_news, silent_peers_are_due=lacks_conclusion)
 
+    # Nothing is served. A new turn begins with a new failure, or when the last one has ended.
     has_had_turn = NEVER < turns.ends_at <= now
     goes_on = turns.ends_at > now and not is_news
     ends_at = turns.ends_at if goes_on else now + TURN
     has_settled = now >= ends_at - TURN + _SETTLING
-    is_due = is_unanswered or has_had_turn or has_settled
+    is_first = lacks_conclusion or has_had_turn
+    is_due = is_first or has_settled
     in_turn = turns._replace(ends_at=ends_at, is_undecided=is_due)
-    return Question(in_turn, is_due, is_news, has_had_turn, silent_peers_are_due=is_unanswered or has_had_turn)
+    return Question(in_turn, is_due, is_news, has_had_turn, silent_peers_are_due=is_first)
 
 
 def conclude(situation: Situation, comparison: Comparison, turns: Turns, is_claim: bool, now: float) -> Conclusion:

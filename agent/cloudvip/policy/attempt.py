@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """One attempt of the health service to move groups. The service keeps running meanwhile, and keeps deciding.
 
-The targets of a voluntary move first run doctor, which may change the decision. The move is then recorded in the
-budget, and begins only when a target has stored that record too, so that it counts even if the holder dies.
+The targets of a voluntary move first run doctor, which may change the decision: it fails without the cloud's API, for
+example. The holder has to reach the API too. The move is then recorded in the budget, and begins only when a target has
+stored that record too, so that it counts even if the holder dies. A recovery needs none of this.
 """
 
 import contextlib

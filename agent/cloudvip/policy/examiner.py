@@ -84,9 +84,12 @@ class Examiner:
         elif not (self.is_asked or awaits_group):
             self.verdict = []
             self.has_verdict = False
-        elif self.has_verdict and self._pause.remaining() > 0:
-            return
-        elif self.is_asked and self.verdict:
+        elif not self.has_verdict or self._pause.remaining() <= 0:
+            self._renew(awaits_group)
+
+    def _renew(self, awaits_group: bool) -> None:
+        """Run doctor without a new request, to keep the verdict current."""
+        if self.is_asked and self.verdict:
             # The failure may be the cloud's, so only a full run can show that it has ended.
             if all(reason.temporary for reason in self.verdict):
                 self._start()

@@ -22,7 +22,7 @@ _CACHED = 10.0
 def forget_needless_failures(
     mover: Mover, config: Config, own: HealthMessage, others: Mapping[str, HealthMessage]
 ) -> None:
-    """Forget the failed claims that no longer keep this standby from getting a group, as when it is whole elsewhere."""
+    """Forget this standby's failed claims of a group if its holder would not leave for it even without them."""
     for group, fitness in own.fitness.items():
         file = mover.record(group)
         record = file.read()
@@ -32,7 +32,9 @@ def forget_needless_failures(
         without_link = fitness.addresses(NO_LINK)
         without_memory = Fitness(losses=losses_of(without_link, NO_LINK))
         vips = {vip.address for vip in config.groups[group].vips}
-        situations = (Situation(vips, holder, {"": without_memory}) for holder in _settled_holders(group, others))
+        situations = (
+            Situation(vips, holder, {config.node: without_memory}) for holder in _settled_holders(group, others)
+        )
         if any(not compare(situation).targets for situation in situations):
             kept = {address: cause for address, cause in record.turns.failed.items() if address in without_link}
             file.change(Turns, failed=kept, ends_at=NEVER, last=0)

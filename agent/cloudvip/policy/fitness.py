@@ -136,9 +136,9 @@ def _with_failures(fitness: Fitness, mover: Mover, config: Config, engine: Engin
         fitness = fitness.with_flaw(REFUSED_BEFORE)
 
     recent = failures.within(_LAST_CHOICE_SECONDS)
-    has_had_turn = SERVICE in recent or (CLAIM in recent and fitness.has(UNPROVEN))
+    has_failed_lately = SERVICE in recent or (CLAIM in recent and fitness.has(UNPROVEN))
     # A third node must get its turn even if a service takes minutes to fail.
-    blocks_third_node = has_had_turn and len(peers(config)) > 1
+    blocks_third_node = has_failed_lately and len(peers(config)) > 1
     # Only the priority limits keepalived's preemption.
     would_preempt = len(failures.within(HOUR)) >= _FAILURES_UNTIL_NO_PREEMPTION and engine.preempts()
     if blocks_third_node or would_preempt:

@@ -60,8 +60,8 @@ def is_last_choice(election: Election) -> bool:
 
 def _situation(election: Election) -> Situation:
     situation = Situation(election.vips, election.holder, election.standbys, has_had_turn=True)
-    # A silent node is never the last choice, so it needs help only to get its turn. It may be off, so it gets that help
-    # only in every other turn.
+    # A silent node gets its turn only if the standbys that answer step back for it. It may be off, so they do that only
+    # in every other turn: in those with an even number.
     if situation.serves_nothing and election.holder.last_turn % 2 == 0:
         return situation._replace(peers={**dict.fromkeys(election.silent, SILENT_PEER), **election.standbys})
     return situation
