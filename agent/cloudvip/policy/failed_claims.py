@@ -22,7 +22,7 @@ _CACHED = 10.0
 def forget_needless_failures(
     mover: Mover, config: Config, own: HealthMessage, others: Mapping[str, HealthMessage]
 ) -> None:
-    """Forget this standby's failed claims of a group if its holder would not leave for it even without them."""
+    """Forget this standby's failed claims of a group, unless only they keep its holder from leaving for this node."""
     for group, fitness in own.fitness.items():
         file = mover.record(group)
         record = file.read()
@@ -30,7 +30,7 @@ def forget_needless_failures(
         if not record.turns.failed or has_just_released or mover.state.has_claim(group):
             continue
         without_link = fitness.addresses(NO_LINK)
-        without_memory = Fitness(losses=losses_of(without_link, NO_LINK))
+        without_memory = Fitness(losses=losses_of(without_link, NO_LINK), has_just_left=fitness.has_just_left)
         vips = {vip.address for vip in config.groups[group].vips}
         situations = (
             Situation(vips, holder, {config.node: without_memory}) for holder in _settled_holders(group, others)
@@ -73,4 +73,5 @@ def settle_unanswered(mover: Mover, claims: Mapping[str, float], api: ApiState) 
             unanswered = turns.unanswered
             file.forget_failure({each: cause for each, cause in turns.failed.items() if each not in unanswered})
         else:
+            # The API answers questions, so it was only this node's claim that got no answer.
             file.change(Turns, failed={**turns.failed, **dict.fromkeys(turns.unanswered, Cause.REFUSED.value)})

@@ -137,9 +137,10 @@ class Cluster:
             return self.commands["keepalived"](node) or b""
         if arguments[0] == "start":
             # A program that binds its VIPs would exit. An interface may just have gone, which the next monitor mends.
-            vips = self.case.groups[arguments[-1].removesuffix(".service")]
+            group = arguments[-1].removesuffix(".service")
+            vips = [vip for vip in self.case.groups[group] if not node.has(MISSED, subject=vip.address)]
             is_quiet = all(not 0 <= self.simulation.now - at < 15 for at in self.case.changes)
-            if is_quiet and node.state.has_claim(vips[0].group) and not all(node.has_address(v.address) for v in vips):
+            if is_quiet and node.state.has_claim(group) and not all(node.has_address(v.address) for v in vips):
                 self.problems.append((self.simulation.now, f"a service cannot bind its VIPs on {node.name}"))
         return node.systemd(arguments, 10)
 
