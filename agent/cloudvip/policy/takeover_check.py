@@ -8,7 +8,7 @@ only when a holder asks for it or would hand its group over, so an idle standby 
 import math
 import os
 import threading
-from typing import AbstractSet, Callable, Optional
+from typing import AbstractSet, Callable, Dict, Optional
 
 from cloudvip.base import crash
 from cloudvip.base.comparison import Situation, compare
@@ -52,6 +52,8 @@ class TakeoverCheck:
         self._requested_at = self._answered_at = -math.inf
         # The latest result of the present check; None before its first.
         self._api: Optional[ApiState] = None
+        # The claims without an answer at the latest question.
+        self._unanswered: Dict[str, float] = {}
         self._wanted_since = math.inf
         self.is_running = False
         # A failing health check would let the standby's start fail, after the holder has stopped.
@@ -99,12 +101,14 @@ class TakeoverCheck:
     def _is_question_due(self, now: float) -> bool:
         if self.is_running:
             return self._api is None or now >= self._answered_at + _INTERVAL
-        return now >= self._answered_at + _SLOW_INTERVAL and bool(unanswered_claims(self._mover, self._config))
+        unanswered = unanswered_claims(self._mover, self._config)
+        # Only a question during an outage shows that it was one, so the first one does not wait.
+        return bool(unanswered) and (unanswered != self._unanswered or now >= self._answered_at + _SLOW_INTERVAL)
 
     def _ask(self) -> None:
-        unanswered = unanswered_claims(self._mover, self._config)
+        self._unanswered = unanswered_claims(self._mover, self._config)
         api = ask_api(self._mover, self._config, CALL_SECONDS)
-        settle_unanswered(self._mover, unanswered, api)
+        settle_unanswered(self._mover, self._unanswered, api)
         self._finish(api)
 
     def _on_crash(self, _description: str) -> None:

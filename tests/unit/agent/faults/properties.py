@@ -378,5 +378,5 @@ def _honest(cluster):
         is_deleted = cluster.has_had(cluster.nodes[0], 0, [DELETED], vip.address)
         holders = [node for node in cluster.holders(vip.group) if not node.has(cases.MISSED, subject=vip.address)]
         wanted = " pending: " if holders and not is_deleted else ""
-        if not any(vip.address in line and wanted in line for line in lines):
+        if not any(vip.address in line and (wanted in line or "has not got it back" in line) for line in lines):
             yield f"Honest: the verdict does not say why {vip.address} is not served: {lines}"
