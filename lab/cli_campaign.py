@@ -113,7 +113,7 @@ def _play_history(
     stderr.print(f"seed {seed}: `{replay}` replays it; building the pair", soft_wrap=True)
     results = []
     with Control() as control:
-        pair = Pair(control, engine, cloud, bridged=cloud == "none")
+        pair = Pair(control, engine, cloud)
         pair.build()
         episodes = history(seed, numbers, engine, cloud=cloud == "oci")
         for result in Player(pair, evidence, within).play(episodes, keep_going=keep_going):

@@ -15,7 +15,7 @@ from dataclasses import replace
 from typing import NamedTuple, get_args
 
 from lab.app import Behaviour
-from lab.campaign.model import MENDS, Action, Defect, EngineName, Model, Phase, Step
+from lab.campaign.model import LOST_LINKS, MENDS, Action, Defect, EngineName, Model, Phase, Step
 from lab.campaign.rounds import cloud_fault
 from lab.control import Direction
 
@@ -80,6 +80,7 @@ def _cycle(chance: random.Random, engine: EngineName, cloud: bool) -> Iterator[l
             # Early enough for a short campaign to try each defect. Only a cloud can refuse a claim.
             defects = (each for each in get_args(Defect) if cloud or each != "an old failed claim")
             yield [Step("fail over", defect=defect) for defect in defects]
+            yield [Step(action) for action in LOST_LINKS]
         yield list(_walk(chance, theme, Model(engine), cloud))
 
 

@@ -21,8 +21,10 @@ Action = Literal[
     "maintenance on", "stop engine", "maintenance off", "maintenance off --force",
     "add VIP", "change router ID", "move", "kill move", "kill move --stand-aside", "repair",
     "break files", "mend files", "deny claims", "allow claims", "cut uplink", "mend uplink", "reset damping", "verdict",
-    "fail over",
+    "fail over", "lose a link on both nodes", "lose a link beside a stale node",
 ]  # fmt: skip
+LOST_LINKS: tuple[Action, ...] = ("lose a link on both nodes", "lose a link beside a stale node")
+"""The actions in which a link of some VIPs goes and returns, and a move would gain nothing."""
 Defect = Literal[
     "a stopped health service", "a frozen health service", "a full /run", "an old failed start", "an old failed claim"
 ]

@@ -10,7 +10,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 
 from lab.campaign.model import Model, Step
 from lab.clock import Clock
-from lab.probe import NS_PER_S, Sample, Target
+from lab.probe import NS_PER_S, Measurement, Sample, Target
 
 # In seconds: the longest back-off that cloudvip may wait before retrying a recovery, and the failure detection time
 # with `cloudvip_profile: fast`, rounded up.
@@ -50,6 +50,14 @@ def unserved(
             yield f"clients reach {node}, which is out of date"
         elif not runs_programs(node):
             yield f"clients reach {node}, where the proxy or the service is down"
+
+
+def disturbed(measured: Mapping[Target, Measurement], holder: str) -> Iterator[str]:
+    """Yield a message for each VIP that has lost a packet, or for which another node than `holder` has answered."""
+    for target, each in measured.items():
+        if each.lost or each.hosts != (holder,):
+            hosts = " and ".join(each.hosts) or "nobody"
+            yield f"{target.address} has lost {each.lost} of {each.sent} packets, and was served by {hosts}"
 
 
 def wait_for_service(

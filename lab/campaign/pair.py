@@ -11,7 +11,7 @@ import json
 import subprocess
 import sys
 import time
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from typing import Literal, NamedTuple
 
@@ -27,13 +27,18 @@ NODES = ("n1", "n2")
 
 
 class _Site(NamedTuple):
+    """`network` has the VIPs, and `side_network` one more for a while. `link` does not carry the heartbeat."""
+
     topology: str
     inventory: str
     network: str
+    side_network: str
+    link: str
 
 
-_SITES = {"oci": _Site("pair", "inventory/lab-pair", "10.10.1"), "none": _Site("lan", "inventory/lab-l2", "10.20.1")}
-_BRIDGED, _UPLINK = _Site("uplinks", "inventory/lab-l2", "10.20.3"), "eth1"
+_UPLINK = "eth1"
+_IN_OCI = _Site("pair-links", "inventory/lab-pair", "10.10.1", "10.10.2", "ens5")
+_BRIDGED = _Site("uplinks", "inventory/lab-l2", "10.20.3", "10.20.1", _UPLINK)
 _LAB = str(Path(sys.executable).with_name("lab"))
 # The last octet of the first VIP. VIPs that are added later count up from it; nodes and clients have lower addresses.
 _FIRST_VIP = 101
@@ -122,17 +127,17 @@ class Pair:
     The methods raise LabError.
     """
 
-    def __init__(self, control: Control, engine: EngineName, cloud: Cloud, *, bridged: bool = False) -> None:
-        """With `bridged`, put the VIPs on a bridge, on another interface than the cluster's heartbeat.
-
-        The fault `cut uplink` needs that. It only works in a lab without a cloud.
-        """
+    def __init__(self, control: Control, engine: EngineName, cloud: Cloud) -> None:
+        """Without a cloud, the VIPs are on a bridge, on another interface than the heartbeat, for `cut uplink`."""
         self.control, self.engine_name = control, engine
         self.engine = engines.ENGINES[engine](exec_in)
-        self._cloud, self._site = cloud, _BRIDGED if bridged else _SITES[cloud]
+        self._cloud, self._site = cloud, _IN_OCI if cloud == "oci" else _BRIDGED
         self.vips = [f"{self._site.network}.{_FIRST_VIP}"]
+        # A VIP of the same group on the other link, and its `state` in the inventory once it has been added.
+        self.side_vip = f"{self._site.side_network}.{_FIRST_VIP}"
+        self.side_state: Literal["", "present", "absent"] = ""
         # Without the bridge, the VIPs' link has the heartbeat too.
-        self.link_fault: Action = "cut uplink" if bridged else "linkdown"
+        self.link_fault: Action = "cut uplink" if self._site is _BRIDGED else "linkdown"
         self._router_id = 1
         self._faults: dict[str, Act] = {}
         self._cloud_faults: dict[str, Mapping[str, object]] = {}
@@ -153,6 +158,7 @@ class Pair:
             if self._site is _BRIDGED:
                 _sh(node, _BRIDGE.format(uplink=_UPLINK, number=node[-1]))
         self._cloud_faults.clear()
+        self.side_state = ""
         self.converge()
 
     def converge(self, absent: str = "") -> None:
@@ -164,14 +170,16 @@ class Pair:
 
     def _playbooks(self, absent: str = "") -> Playbooks:
         each_vip = {"preferred_node": NODES[0], "ports": [{"port": app.PORT, "from": f"{self._site.network}.0/24"}]}
+        vips = [{"name": f"vip{vip.rpartition('.')[2]}", "address": f"{vip}/24", **each_vip} for vip in self.vips]
+        if self.side_state:
+            vips.append({"name": "side", "address": f"{self.side_vip}/24", "state": self.side_state})
         variables: dict[str, object] = {
             "cloudvip_engine": self.engine_name,
-            "cloudvip_vips": [
-                {"name": f"vip{vip.rpartition('.')[2]}", "address": f"{vip}/24", **each_vip} for vip in self.vips
-            ],
+            "cloudvip_vips": vips,
             "cloudvip_checks": [{"name": "proxy", "type": "script", "command": "/usr/bin/test -d /run/proxy"}],
             "cloudvip_services": [{"name": "app", "unit": "app", "test": "/bin/sh /etc/app-test", "check": app.CHECK}],
             "cloudvip_failback_delay": 20,
+            "cloudvip_forwarding": "none",
         }
         if self.engine_name == "keepalived":
             variables["cloudvip_virtual_router_ids"] = {"main": self._router_id}
@@ -203,8 +211,8 @@ class Pair:
     def perform(self, step: Step, node: str) -> None:
         """Carry out one fault or admin action on a node.
 
-        lab.campaign.player handles the actions `repair` (end all faults), `verdict` (verify the status report) and
-        `fail over` itself.
+        lab.campaign.player handles the actions `repair` (end all faults), `verdict` (verify the status report),
+        `fail over` and the lost links itself.
         """
         if step.during:
             self._begin_slow_move(step.during)
@@ -275,6 +283,21 @@ class Pair:
         """Repair a planted defect. The record of an old failure needs no repair, because a takeover replaces it."""
         if defect in _DEFECTS:
             _sh(node, _DEFECTS[defect].repair)
+
+    def move_there_and_back(self) -> None:
+        """Let the holder release the group once. An administrator's move also keeps the group from failing back."""
+        self.perform(Step("reset damping"), NODES[0])
+        for _ in NODES:
+            _wait("the move is still refused", lambda: _sh(self.holder() or NODES[0], _SCRIPTS["move"]))
+
+    @property
+    def vips_beside_the_link(self) -> list[str]:
+        """The VIPs that do not need the link that `set_link` unplugs."""
+        return [self.side_vip] if self._site is _BRIDGED else self.vips
+
+    def set_link(self, nodes: Sequence[str], *, is_up: bool) -> None:
+        for node in nodes:
+            self.control.nemesis("linkup" if is_up else "linkdown", node, interface=self._site.link)
 
     def _begin_slow_move(self, phase: Phase) -> None:
         """Begin a planned move of the VIPs, and return while the clustered service is still starting or stopping.

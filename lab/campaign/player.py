@@ -11,7 +11,7 @@ from typing import Any
 from lab.campaign import oracle
 from lab.campaign.evidence import save_evidence
 from lab.campaign.history import Episode
-from lab.campaign.model import MENDS, Model, Step
+from lab.campaign.model import LOST_LINKS, MENDS, Model, Step
 from lab.campaign.observer import Observer
 from lab.campaign.pair import NODES, Pair, peer_of
 from lab.clock import Clock
@@ -20,6 +20,8 @@ from lab.probe import IN_FLIGHT_NS, NS_PER_S, Probe, Target, plan_targets
 from lab.shell import exec_in
 
 _PROBE_MS = 50.0
+# Seconds: longer than a holder's monitor, and than the grace period and the work of a planned move.
+_BEYOND_A_MOVE = 20.0
 _MOVES = ("move", "kill move", "kill move --stand-aside")
 
 
@@ -111,6 +113,8 @@ class Player:
                 self._test_verdict(result)
             elif step.action == "fail over":
                 self._test_failover(result)
+            elif step.action in LOST_LINKS:
+                self._test_lost_link(result)
             elif step.action in _MOVES:
                 self._move(result)
             else:
@@ -173,6 +177,30 @@ class Player:
             self._pair.remove(result.step.defect, result.node)
             result.problems = self._play(result.number, Step("repair")).problems
 
+    def _test_lost_link(self, result: Result) -> None:
+        """Let a link go and return while no node could serve more. The group's other VIPs must lose no packet."""
+        pair = self._pair
+        if pair.side_state != "present":
+            pair.side_state = "present"
+            pair.converge()
+            self._find_vips()
+        pair.move_there_and_back()
+        self._wait_until_well()
+        holder = result.node = pair.holder() or result.node
+        unplugged = [peer_of(holder), holder]
+        if result.step.action == "lose a link beside a stale node":
+            unplugged, index = [holder], self._names.index(holder)
+            for step in (Step("kill", 1 - index), Step("add VIP", index), Step("revive", 1 - index)):
+                self._perform(step)
+
+        others = [target for target in self._targets if target.address in pair.vips_beside_the_link]
+        with Probe(others, interval_ms=_PROBE_MS) as probe:
+            for is_up in (False, True):
+                pair.set_link(unplugged, is_up=is_up)
+                self._clock.sleep(_BEYOND_A_MOVE)
+        self._judge(result, self._clock.now())
+        result.problems += oracle.disturbed({target: probe.measure(target) for target in others}, holder)
+
     def _judge(self, result: Result, since: int, promised: Sequence[int] = ()) -> None:
         """Wait until the VIPs answer clients, and record the time and any problems in `result`.
 
@@ -204,7 +232,11 @@ class Player:
         self._judge(result, self._clock.now())
         if result.problems:
             return
-        if self._model.has_stale_node:
+        has_side_vip = self._pair.side_state == "present"
+        if has_side_vip:
+            self._pair.side_state = "absent"
+            self._ids.pop(self._pair.side_vip, None)
+        if self._model.has_stale_node or has_side_vip:
             self._pair.converge()
             self._model.apply(Step("repair"))
             self._find_vips()

@@ -9,10 +9,10 @@ import pytest
 
 from lab.campaign import oracle, player
 from lab.campaign.history import history
-from lab.campaign.model import MENDS, Action, Defect, EngineName, Model, Step
+from lab.campaign.model import LOST_LINKS, MENDS, Action, Defect, EngineName, Model, Step
 from lab.campaign.pair import Pair
 from lab.control import LabError
-from lab.probe import NS_PER_S
+from lab.probe import NS_PER_S, Measurement
 from tests.unit.lab.test_campaign import TARGET, VIP, World, packets
 
 
@@ -54,9 +54,9 @@ def test_histories_draw_every_action_that_applies_to_the_engine_and_the_cloud(en
 
 
 @pytest.mark.parametrize(("cloud", "fault"), [(True, "deny claims"), (False, "cut uplink")])
-def test_the_first_126_steps_check_the_clusters_status_with_and_without_each_hidden_standby_fault(cloud, fault):
+def test_the_first_129_steps_check_the_clusters_status_with_and_without_each_hidden_standby_fault(cloud, fault):
     for seed in range(20):
-        text = ", ".join(map(str, steps(seed, range(1, 127), cloud=cloud).values()))
+        text = ", ".join(map(str, steps(seed, range(1, 130), cloud=cloud).values()))
         assert all(f"{each}, verdict, {MENDS[each]}, verdict" in text for each in ("break files", fault))
 
 
@@ -105,6 +105,20 @@ def test_a_campaign_plants_a_defect_before_it_breaks_the_holders_link_and_repair
     assert done == [f"plant a full /run {standby}", f"{cut} {holder}", "judge", *repairs]
     assert result.problems == outage
     assert str(result).startswith(f"1 fail over despite a full /run ({standby})")
+
+
+def test_the_first_34_steps_let_a_link_go_and_return_on_both_nodes_and_beside_a_stale_node():
+    for seed in range(100):
+        assert {step.action for step in steps(seed, range(1, 35)).values()} >= {*LOST_LINKS}, seed
+
+
+@pytest.mark.parametrize(
+    ("lost", "hosts", "is_disturbed"), [(0, ("n1",), False), (1, ("n1",), True), (0, ("n1", "n2"), True), (0, (), True)]
+)
+def test_a_vip_beside_a_lost_link_must_lose_no_packet_and_stay_on_its_node(lost, hosts, is_disturbed):
+    measured = {TARGET: Measurement(100, lost, 0, (), hosts, (), 50.0)}
+
+    assert any(oracle.disturbed(measured, "n1")) is is_disturbed
 
 
 @pytest.mark.parametrize("fails", [True, False])
