@@ -36,7 +36,7 @@ _WEIGHT, _LAST_CHOICE = "unhealthy-", -201
 # Seconds to wait for the peers' replies.
 _REPLY_TIMEOUT = 2.0
 # The same while a VIP waits for the result, and while a whole group does. A peer that is later counts as silent.
-_QUICK_TIMEOUT, _URGENT_TIMEOUT = 1.0, 0.3
+_QUICK_TIMEOUT, _URGENT_TIMEOUT = 0.7, 0.3
 # Seconds after which a request that a VIP waits for is repeated.
 _REPEAT = 0.1
 _UNHEARD = SILENT_PEER.with_flaw(MAY_BE_OFF)
