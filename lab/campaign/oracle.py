@@ -70,8 +70,9 @@ def wait_for_service(
     """
     is_noticed_late = step.action in ("stop proxy", "break service", "cut uplink", "fail over")
     limit = _PACING + _PROFILE + (_DETECTION if is_noticed_late else 0)
-    if step.action == "break service" and crashed_at is not None and since - crashed_at < _FIRST_CHECK * NS_PER_S:
-        # A restarted service that breaks before it has passed its check looks like one that is slow to start.
+    is_restarted = crashed_at is not None and since - crashed_at < _FIRST_CHECK * NS_PER_S
+    if step.action == "break service" and (is_restarted or step.during):
+        # A service that breaks before it has passed its check looks like one that is slow to start.
         limit += _START_PERIOD
     steady = _STEADY_AFTER_ELECTION if step.action in ("revive", "partition", "reconnect") else _STEADY
     last = (clock.now() - since) / NS_PER_S
