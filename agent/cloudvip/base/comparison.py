@@ -56,7 +56,7 @@ class Situation(NamedTuple):
         return self.vips <= self.holder.down
 
 
-class Objection(NamedTuple):
+class PeerObjection(NamedTuple):
     """Why a peer does not get the group. text: continues a sentence that begins with the peer's name.
 
     may_pass: it may end within seconds. needs_repair: the peer would serve more if a person repaired or updated it.
@@ -78,7 +78,7 @@ class Comparison(NamedTuple):
     targets: List[str]
     best: List[str]
     reason: str
-    objections: Dict[str, Objection]
+    objections: Dict[str, PeerObjection]
     is_voluntary: bool = False
     is_return: bool = False
 
@@ -128,7 +128,7 @@ def _with_missed_vips(peer: Fitness, holder: Fitness) -> Fitness:
     return peer.with_losses(missed) if peer.has(STALE) else peer
 
 
-def _objections(situation: Situation) -> Dict[str, Objection]:
+def _objections(situation: Situation) -> Dict[str, PeerObjection]:
     """Return the objection to each peer that has one."""
     found = {name: _objection(situation, peer) for name, peer in situation.peers.items()}
     objections = {name: objection for name, objection in found.items() if objection}
@@ -138,11 +138,11 @@ def _objections(situation: Situation) -> Dict[str, Objection]:
         text = f"may be off, and the group would then go to {unwanted[0]}"
         for name, peer in situation.peers.items():
             if peer.has(MAY_BE_OFF):
-                objections.setdefault(name, Objection(text))
+                objections.setdefault(name, PeerObjection(text))
     return objections
 
 
-def _objection(situation: Situation, peer: Fitness) -> Optional[Objection]:
+def _objection(situation: Situation, peer: Fitness) -> Optional[PeerObjection]:
     if situation.serves_nothing:
         objection = _while_nothing_is_served(situation, peer)
     else:
@@ -150,33 +150,35 @@ def _objection(situation: Situation, peer: Fitness) -> Optional[Objection]:
     if objection:
         return objection
     if peer.check == SILENT and not situation.silent_peers_are_due:
-        return Objection("does not answer, and has had its try")
+        return PeerObjection("does not answer, and has had its try")
     if peer.has(BANNED):
-        return Objection(f"would not take over yet: {peer.reason}", may_pass=True)
+        return PeerObjection(f"would not take over yet: {peer.reason}", may_pass=True)
     return None
 
 
-def _while_nothing_is_served(situation: Situation, peer: Fitness) -> Optional[Objection]:
+def _while_nothing_is_served(situation: Situation, peer: Fitness) -> Optional[PeerObjection]:
     wanted = {loss.address for loss in situation.holder.defects if loss.is_total}
     if peer.has(BARRED):
         return _would_not_take_over(peer)
     if wanted <= peer.addresses(NO_LINK, NOT_CONFIGURED):
-        return Objection("would serve nothing either")
+        return PeerObjection("would serve nothing either")
     if wanted <= peer.down and not situation.has_had_turn:
-        return Objection("has failed too, and waits for its next turn")
+        return PeerObjection("has failed too, and waits for its next turn")
     return None
 
 
-def _while_a_part_is_served(situation: Situation, peer: Fitness) -> Optional[Objection]:
+def _while_a_part_is_served(situation: Situation, peer: Fitness) -> Optional[PeerObjection]:
     holder = situation.holder
     if not (shortfall(holder, peer) or _is_newer(peer, holder)):
-        return Objection("would serve no more")
+        return PeerObjection("would serve no more")
     if peer.has(BARRED):
         return _would_not_take_over(peer)
     if peer.has(OLDER):
-        return Objection("is out of date, and would serve the old VIPs and customers (run site.yml)", needs_repair=True)
+        return PeerObjection(
+            "is out of date, and would serve the old VIPs and customers (run site.yml)", needs_repair=True
+        )
     if shortfall(peer, holder) and not _is_return(situation, peer):
-        return Objection(f"would lose {_describe(shortfall(peer, holder))}")
+        return PeerObjection(f"would lose {_describe(shortfall(peer, holder))}")
     if loses_service(peer, holder):
         return _would_not_take_over(peer)
     if _is_voluntary(situation, peer) and (peer.has(*NO_TARGET) or peer.check == SILENT):
@@ -184,19 +186,19 @@ def _while_a_part_is_served(situation: Situation, peer: Fitness) -> Optional[Obj
     return _without_api(holder, peer)
 
 
-def _without_api(holder: Fitness, peer: Fitness) -> Optional[Objection]:
+def _without_api(holder: Fitness, peer: Fitness) -> Optional[PeerObjection]:
     """Object to a peer that could not claim the VIPs. If it has not said, assume that it fares as the holder does."""
     if peer.has(NO_API):
-        return Objection("cannot reach the cloud's API", may_pass=True)
+        return PeerObjection("cannot reach the cloud's API", may_pass=True)
     if peer.check == CHECKING:
-        return Objection("has not yet shown that it could claim the VIPs", may_pass=True)
+        return PeerObjection("has not yet shown that it could claim the VIPs", may_pass=True)
     if peer.check != CHECKED and holder.has(NO_API):
-        return Objection("has not said that it reaches the cloud's API, which does not answer here", may_pass=True)
+        return PeerObjection("has not said that it reaches the cloud's API, which does not answer here", may_pass=True)
     return None
 
 
-def _would_not_take_over(peer: Fitness) -> Objection:
-    return Objection(f"would not take over: {peer.reason}", needs_repair=peer.has(*UNABLE, SERVICE_FAILS))
+def _would_not_take_over(peer: Fitness) -> PeerObjection:
+    return PeerObjection(f"would not take over: {peer.reason}", needs_repair=peer.has(*UNABLE, SERVICE_FAILS))
 
 
 def _is_newer(peer: Fitness, holder: Fitness) -> bool:

@@ -12,7 +12,7 @@ from cloudvip.base.model import Vip
 from cloudvip.base.netdev import Interface, NetdevError, places, swap_dots_and_slashes, sysctl
 from cloudvip.core.mover import Mover
 from cloudvip.core.router import gate, migrations, routes, rules
-from cloudvip.core.router.owners import Owner, lost_ranges, owners_of
+from cloudvip.core.router.owners import RangeOwner, lost_ranges, owners_of
 from cloudvip.core.router.purge import purge_ranges
 from cloudvip.core.router.settings import Routing, routing_of
 from cloudvip.core.router.syntax import Chains
@@ -214,8 +214,8 @@ def _load(script: str) -> None:
         _load(script.replace(rules.IPSEC_EXEMPTION, ""))
 
 
-def _stored_owners(mover: Mover) -> List[Owner]:
-    return [Owner(*fields) for fields in (mover.state.read(_OWNERS) or {}).get("owners", ())]
+def _stored_owners(mover: Mover) -> List[RangeOwner]:
+    return [RangeOwner(*fields) for fields in (mover.state.read(_OWNERS) or {}).get("owners", ())]
 
 
 def _withdraw_routes(mover: Mover, routing: Routing, lost: Sequence[IPv4Network]) -> List[str]:

@@ -11,7 +11,7 @@ from typing import Iterator, List, NamedTuple, Sequence, Tuple
 from cloudvip.core.router.settings import Routing
 
 
-class Owner(NamedTuple):
+class RangeOwner(NamedTuple):
     """The customer that has the range `known_as`. See RoutedNetwork for the fields."""
 
     known_as: str
@@ -20,11 +20,11 @@ class Owner(NamedTuple):
     via: str
 
 
-def owners_of(routing: Routing) -> List[Owner]:
-    return [Owner(each.known_as, each.destination, each.name, each.via) for each in routing.networks]
+def owners_of(routing: Routing) -> List[RangeOwner]:
+    return [RangeOwner(each.known_as, each.destination, each.name, each.via) for each in routing.networks]
 
 
-def lost_ranges(before: Sequence[Owner], after: Sequence[Owner]) -> Iterator[IPv4Network]:
+def lost_ranges(before: Sequence[RangeOwner], after: Sequence[RangeOwner]) -> Iterator[IPv4Network]:
     """Yield the addresses that no longer lead to the customer who had them `before`.
 
     A customer may get another name or another next hop. With both, or with another mapping, it counts as a new one.
@@ -39,7 +39,7 @@ def lost_ranges(before: Sequence[Owner], after: Sequence[Owner]) -> Iterator[IPv
         yield from lost
 
 
-def _parse(owner: Owner) -> Tuple[IPv4Network, int]:
+def _parse(owner: RangeOwner) -> Tuple[IPv4Network, int]:
     """Return the known addresses, and the number that the mapping adds to the customer's own."""
     known = IPv4Network(owner.known_as)
     return known, int(known[0]) - int(IPv4Network(owner.destination)[0])
