@@ -73,7 +73,9 @@ def _is_last_by_flaws(election: Election) -> bool:
     rivals = [fitness for name, fitness in election.standbys.items() if name != election.node]
     others = [*rivals, election.holder] if election.has_holder else rivals
     settled = rivals if election.starting else others
-    if own.check == CHECKING:
+    # Whatever its check will show, a standby is a better choice than rivals that are known to be unable.
+    has_only_unable_rivals = bool(rivals) and all(rival.has(*UNABLE) for rival in rivals)
+    if own.check == CHECKING and not has_only_unable_rivals:
         return True
     if settled and all(serves_more(own, other) for other in settled):
         return False

@@ -220,6 +220,14 @@ def test_a_peer_that_the_cloud_has_once_refused_gets_another_try_after_ten_minut
 
 
 @engines
+def test_a_stale_standby_does_not_get_the_group_while_a_current_one_checks_itself(engine, monkeypatch, tmp_path):
+    defects = Fault(cases.MISSED, ("n2",), 0, math.inf), defect(cases.FULL, ("n1",))
+    case = Case(ALL, ROUTED, (Fault(cases.NO_CARRIER, ("n1",), START + 3.2, LATER, "eth0"),), defects=defects)
+
+    assert [name for _at, name in play(case, engine, monkeypatch, tmp_path).turns["main"]] == ["n1", "n3"]
+
+
+@engines
 def test_a_try_that_costs_a_served_vip_is_given_back_and_not_repeated(engine, monkeypatch, tmp_path):
     case = broken_pair(SEVERAL, defect(cases.REFUSED, ("n2",), vip(0).address, 400))
     turns = play(case, engine, monkeypatch, tmp_path).turns["main"]
