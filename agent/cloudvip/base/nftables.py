@@ -4,16 +4,27 @@
 import ctypes
 import socket
 import struct
+import sys
 from typing import Optional
 
 from cloudvip.base import process
 from cloudvip.base.netlink import NETLINK_NETFILTER, attributes
 from cloudvip.base.process import ProcessError
 
-# Output flags. TERSE omits the elements of named sets.
+# Output flags. TERSE omits the elements of named sets, and STATELESS the values of counters.
+STATELESS = 1 << 2
+HANDLES = 1 << 3
 JSON, TERSE = 1 << 4, 1 << 11
 # From the kernel's nf_tables.h: the request for the ruleset's generation, its answer, and the attribute of the number.
 _GET_GENERATION, _NEW_GENERATION, _GENERATION_ID = 0xA10, 0xA0F, 1
+_LISTER = """
+import ctypes, sys
+library = ctypes.CDLL("libnftables.so.1")
+library.nft_ctx_new.restype = ctypes.c_void_p
+context = ctypes.c_void_p(library.nft_ctx_new(0))
+library.nft_ctx_output_set_flags(context, int(sys.argv[1]))
+sys.exit(library.nft_run_cmd_from_buffer(context, sys.stdin.buffer.read()))
+"""
 
 
 class Nftables:
@@ -53,6 +64,15 @@ class Nftables:
         """Close the connection. The kernel then deletes the tables that this connection owns."""
         if self._context:
             self._library.nft_ctx_free(self._context)
+
+
+def list_foreign_table(table: str) -> str:
+    """Return a table's rules with their handles. Raises ProcessError.
+
+    A child process lists them. The library may crash on what a newer release of it has made, as in a container.
+    """
+    argv = [sys.executable, "-IS", "-c", _LISTER, str(HANDLES | STATELESS | TERSE)]
+    return process.run(argv, f"list table {table}".encode("utf-8", "surrogateescape")).decode("utf-8", "replace")
 
 
 def generation() -> Optional[int]:

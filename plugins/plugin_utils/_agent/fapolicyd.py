@@ -42,7 +42,7 @@ done
 """
 
 
-class Trial(NamedTuple):
+class Execution(NamedTuple):
     """A program with its user. argument: one with which the program has no effect; empty for a hook."""
 
     user: str
@@ -50,23 +50,23 @@ class Trial(NamedTuple):
     argument: str = ""
 
 
-def trials(model: Model, hook_programs: Sequence[str]) -> list[Trial]:
+def trials(model: Model, hook_programs: Sequence[str]) -> list[Execution]:
     """Return the programs that other users than root will run on the cluster's nodes."""
     engine = engine_of(model)
-    found = [Trial(*each) for each in engine.unprivileged_commands]
+    found = [Execution(*each) for each in engine.unprivileged_commands]
     if model.get("checks") and engine.check_user != "root":
-        found.append(Trial(engine.check_user, _AGENT, "--version"))
+        found.append(Execution(engine.check_user, _AGENT, "--version"))
     if model.get("notify"):
-        found.append(Trial(hooks.USER, _AGENT, "--version"))
-    return [*found, *(Trial(hooks.USER, program) for program in hook_programs)]
+        found.append(Execution(hooks.USER, _AGENT, "--version"))
+    return [*found, *(Execution(hooks.USER, program) for program in hook_programs)]
 
 
-def command(wanted: Sequence[Trial], root: str = "") -> list[str]:
+def command(wanted: Sequence[Execution], root: str = "") -> list[str]:
     """Return the command that makes the trials on a node. It prints nothing unless fapolicyd runs."""
     return ["/bin/sh", "-c", _PROBE_SCRIPT, "sh", root, *(word for trial in wanted for word in trial)]
 
 
-def problem(node: str, wanted: Sequence[Trial], output: str) -> str:
+def problem(node: str, wanted: Sequence[Execution], output: str) -> str:
     """Return the refusal for the output of `command`, or an empty string."""
     denied = [trial for trial, word in zip(wanted, output.split(), strict=False) if word == "denied"]
     if not denied:
@@ -79,7 +79,7 @@ def problem(node: str, wanted: Sequence[Trial], output: str) -> str:
     )
 
 
-def _remedies(denied: Sequence[Trial]) -> Iterator[str]:
+def _remedies(denied: Sequence[Execution]) -> Iterator[str]:
     for trial in denied:
         trust = f"fapolicyd-cli --file add {shlex.quote(trial.program)} && fapolicyd-cli --update"
         yield ALLOW_OWN if trial.argument else trust

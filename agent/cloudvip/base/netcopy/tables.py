@@ -1,0 +1,277 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Read the node's nftables, which include those of iptables-nft, and make them again in the copy.
+
+The numbers are those of the kernel's nf_tables.h.
+"""
+
+import errno
+import functools
+import socket
+import struct
+from typing import Container, Dict, Iterator, List, NamedTuple, Sequence, Tuple
+
+from cloudvip.base.netcopy import messages, sets
+from cloudvip.base.netcopy.messages import (
+    APPEND,
+    CREATE,
+    NESTED,
+    NETFILTER,
+    Request,
+    as_name,
+    as_number,
+    attribute,
+    entries,
+    only,
+    values,
+)
+from cloudvip.base.netcopy.sets import Members, NftSet
+
+_NEW_TABLE = 0xA00
+_GET_TABLE = 0xA01
+_NEW_CHAIN = 0xA03
+_GET_CHAIN = 0xA04
+_NEW_RULE = 0xA06
+_GET_RULE = 0xA07
+_NEW_OBJECT = 0xA12
+_GET_OBJECT = 0xA13
+_BEGIN = 0x10
+_END = 0x11
+_OF_NFTABLES = struct.pack("!2xH", 10)
+# The families that see IP packets on an interface that is no bridge's port.
+FAMILIES = {1: "inet", 2: "ip", 5: "netdev", 10: "ip6"}
+_INET = 1
+_TABLE = 1
+_TABLE_FLAGS = 2
+_DORMANT = 0x1
+_CHAIN_NAME = 3
+_HOOK = 4
+_POLICY = 5
+_CHAIN_TYPE = 7
+_HOOK_NUMBER = 1
+_PRIORITY = 2
+_DEVICE = 3
+_DEVICES = 4
+_RULE_CHAIN = 2
+_HANDLE = 3
+_EXPRESSIONS = 4
+_FOR_XTABLES = 5
+_COMMENT = 7
+# An object's table, name, type and content.
+_OF_OBJECT = (1, 2, 3, 4)
+_PREROUTING = 0
+_OUTPUT = 3
+_NAME_LENGTH = 16
+# The kernel lists these attributes of an expression even if they are 0, and then may refuse them: a timeout, and flags.
+_REFUSED_ZEROS = {"dynset": 6, "exthdr": 5}
+# The expressions that may use a set, and their attribute for its name.
+_SET_ATTRIBUTES = {"lookup": 1, "dynset": 1, "objref": 4}
+# These only count or speed up, and their state would make each reading of the rules differ.
+_LEFT_OUT = ("counter", "last", "flow_offload")
+# Most expressions of a large table are repeated, so this many are remembered, decoded and encoded.
+_REMEMBERED = 256
+# The kernel may keep its processor for a whole transaction. That of a large table would delay the cluster's heartbeats.
+_PER_TRANSACTION = 100
+TRACING = "cloudvip_trace"
+
+
+class Expression(NamedTuple):
+    name: str
+    data: bytes
+
+    @property
+    def kind(self) -> str:
+        """Its name, or that of the extension of iptables that it runs."""
+        return as_name(values(self.data)[1]) if self.name in ("match", "target") else self.name
+
+
+class NftRule(NamedTuple):
+    chain: str
+    handle: int
+    expressions: List[Expression]
+    comment: bytes = b""
+
+
+class Chain(NamedTuple):
+    """hook: the attributes that make it a base chain; empty if it is none."""
+
+    name: str
+    hook: bytes
+
+
+class Table(NamedTuple):
+    """objects: the attributes of its named counters, limits and the like."""
+
+    family: int
+    name: str
+    chains: List[Chain]
+    sets: List[NftSet]
+    objects: List[bytes]
+    rules: List[NftRule]
+
+    def __str__(self) -> str:
+        return f"{FAMILIES[self.family]} {self.name}"
+
+    def names(self, interface: str) -> bool:
+        """Return whether a set has an interface's name, or a rule has that or its beginning, as for a wildcard."""
+        name = interface.encode().ljust(_NAME_LENGTH, b"\0")
+        tests = (each for rule in self.rules for each in rule.expressions if each.name == "cmp")
+        elements = (element for each in self.sets for element in each.elements or ())
+        return any(name.startswith(_compared(each)) for each in tests) or any(name in each for each in elements)
+
+    def without_hooks(self, chains: Container[str]) -> "Table":
+        """Return the table with these base chains as chains that no packet reaches."""
+        return self._replace(chains=[Chain(each.name, b"") if each.name in chains else each for each in self.chains])
+
+
+def read_chains() -> List[Table]:
+    """Return the active tables of the calling thread's namespace, with only their chains. Raises OSError."""
+    tables: Dict[Tuple[int, bytes], Table] = {}
+    try:
+        for body in messages.dump(NETFILTER, _GET_TABLE, bytes(4)):
+            found = values(body[4:])
+            if body[0] in FAMILIES and not as_number(found[_TABLE_FLAGS]) & _DORMANT:
+                tables[body[0], found[_TABLE]] = Table(body[0], as_name(found[_TABLE]), [], [], [], [])
+    except OSError as error:
+        # The kernel has no nftables.
+        if error.errno not in (errno.EPROTONOSUPPORT, errno.EINVAL, errno.EOPNOTSUPP):
+            raise
+    if not tables:
+        return []
+    for body in messages.dump(NETFILTER, _GET_CHAIN, bytes(4)):
+        found = values(body[4:])
+        hook = only(body[4:], (_HOOK, _POLICY, _CHAIN_TYPE)) if _HOOK in found else b""
+        if (body[0], found[_TABLE]) in tables:
+            tables[body[0], found[_TABLE]].chains.append(Chain(as_name(found[_CHAIN_NAME]), hook))
+    return list(tables.values())
+
+
+def with_rules(table: Table) -> Table:
+    """Return a table with its rules and sets. Raises CopyError and OSError."""
+    return table._replace(sets=sets.read_nftables(table.family, table.name), rules=read_rules(table))
+
+
+def with_objects(table: Table) -> Table:
+    """Return a table with its objects, whose state changes all the time. Raises OSError."""
+    listed = messages.dump(NETFILTER, _GET_OBJECT, _scope(table))
+    return table._replace(objects=[only(body[4:], _OF_OBJECT) for body in listed])
+
+
+def read_rules(table: Table, chain: str = "") -> List[NftRule]:
+    """Return the rules of a table, or of one of its chains. Raises OSError."""
+    rules = []
+    for body in messages.dump(NETFILTER, _GET_RULE, _scope(table) + (chain.encode() and messages.name(2, chain))):
+        found = values(body[4:])
+        expressions = [_decode_expression(each) for _kind, each in entries(found.get(_EXPRESSIONS, b""))]
+        kept = [each for each in expressions if each.name not in _LEFT_OUT]
+        rules.append(NftRule(as_name(found[_RULE_CHAIN]), as_number(found[_HANDLE]), kept, found.get(_COMMENT, b"")))
+    return rules
+
+
+def make(table: Table, members: Members, interfaces: Container[str]) -> None:
+    """Make a table. members: see sets.py. interfaces: those that the copy has. Raises CopyError and OSError."""
+    parts = list(_parts(table, members, interfaces))
+    for start in range(0, len(parts), _PER_TRANSACTION):
+        requests = [request for part in parts[start : start + _PER_TRANSACTION] for request in part]
+        transaction = [(_BEGIN, 0, _OF_NFTABLES), *requests, (_END, 0, _OF_NFTABLES)]
+        messages.create(NETFILTER, transaction, f"the table {table}")
+
+
+def _parts(table: Table, members: Members, interfaces: Container[str]) -> Iterator[List[Request]]:
+    """Yield the requests that make a table. Those of one list have to be in the same transaction."""
+    scope = _scope(table)
+    yield [(_NEW_TABLE, CREATE, scope)]
+    for chain in table.chains:
+        yield [(_NEW_CHAIN, CREATE, scope + messages.name(_CHAIN_NAME, chain.name) + _hook(chain, interfaces))]
+    for each in table.objects:
+        yield [(_NEW_OBJECT, CREATE, scope[:4] + each)]
+
+    anonymous = {}
+    for number, listed in enumerate(table.sets, 1):
+        if listed.anonymous_name:
+            anonymous[listed.anonymous_name] = listed.requests(number, members)
+        else:
+            yield listed.requests(number, members)
+
+    # After each transaction, the kernel validates all that the base chains lead to, so their rules come last.
+    bases = {chain.name for chain in table.chains if chain.hook}
+    for rule in sorted(table.rules, key=lambda rule: rule.chain in bases):
+        of_sets = [request for name in _set_names(rule) for request in anonymous.pop(name, ())]
+        yield [*of_sets, (_NEW_RULE, CREATE | APPEND, scope + _encode(rule))]
+
+
+def _set_names(rule: NftRule) -> List[bytes]:
+    users = (each for each in rule.expressions if each.name in _SET_ATTRIBUTES)
+    return [values(each.data).get(_SET_ATTRIBUTES[each.name], b"") for each in users]
+
+
+def tracing() -> Table:
+    """Return a table that makes the kernel report each rule that a packet matches: `meta nftrace set 1`."""
+    one = Expression("immediate", messages.number(1, 1) + attribute(NESTED | 2, attribute(1, b"\x01")))
+    trace = Expression("meta", messages.number(2, 12) + messages.number(3, 1))
+    hooks = {"arriving": _PREROUTING, "leaving": _OUTPUT}
+    first = messages.number(_PRIORITY, -(1 << 31))
+    chains = [
+        Chain(name, attribute(NESTED | _HOOK, messages.number(_HOOK_NUMBER, number) + first))
+        for name, number in hooks.items()
+    ]
+    return Table(_INET, TRACING, chains, [], [], [NftRule(name, 0, [one, trace]) for name in hooks])
+
+
+def _scope(table: Table) -> bytes:
+    return bytes((table.family, 0, 0, 0)) + messages.name(_TABLE, table.name)
+
+
+def _hook(chain: Chain, interfaces: Container[str]) -> bytes:
+    """Return a chain's hook with only those of its interfaces that the copy has."""
+    hook = values(values(chain.hook).get(_HOOK, b""))
+    if _DEVICE not in hook and _DEVICES not in hook:
+        return chain.hook
+    names = [each for _kind, each in entries(hook[_DEVICES])] if _DEVICES in hook else [hook[_DEVICE]]
+    kept = [each for each in names if as_name(each) in interfaces]
+    if not kept:
+        return b""
+    several = attribute(NESTED | _DEVICES, b"".join(attribute(1, each) for each in kept))
+    place = attribute(_HOOK_NUMBER, hook[_HOOK_NUMBER]) + attribute(_PRIORITY, hook[_PRIORITY])
+    place += several if kept[1:] else attribute(_DEVICE, kept[0])
+    return attribute(NESTED | _HOOK, place) + only(chain.hook, (_POLICY, _CHAIN_TYPE))
+
+
+def _encode(rule: NftRule) -> bytes:
+    listed = b"".join(map(_encode_expression, rule.expressions))
+    comment = rule.comment and attribute(_COMMENT, rule.comment)
+    body = messages.name(_RULE_CHAIN, rule.chain) + attribute(NESTED | _EXPRESSIONS, listed) + comment
+    has_extension = any(each.name in ("match", "target") for each in rule.expressions)
+    return body + _protocol_for_extensions(rule.expressions) if has_extension else body
+
+
+@functools.lru_cache(_REMEMBERED)
+def _decode_expression(data: bytes) -> Expression:
+    found = values(data)
+    return Expression(as_name(found[1]), found.get(2, b""))
+
+
+@functools.lru_cache(_REMEMBERED)
+def _encode_expression(expression: Expression) -> bytes:
+    data = expression.data
+    if expression.name in _REFUSED_ZEROS:
+        kept = [kind for kind, value in values(data).items() if any(value) or kind != _REFUSED_ZEROS[expression.name]]
+        data = only(data, kept)
+    return attribute(NESTED | 1, messages.name(1, expression.name) + attribute(NESTED | 2, data))
+
+
+def _compared(test: Expression) -> bytes:
+    """Return the constant of the expression `cmp`."""
+    return values(values(test.data)[3])[1]
+
+
+def _protocol_for_extensions(expressions: Sequence[Expression]) -> bytes:
+    """Return the protocol of iptables' `-p`. The kernel does not list it, but `multiport` and others want it."""
+    protocol = socket.IPPROTO_IP
+    for load, test in zip(expressions, expressions[1:]):
+        numbers = {kind: as_number(value) for kind, value in values(load.data).items()}
+        # `meta l4proto`, or that field of the header of IPv4 or IPv6.
+        is_meta = load.name == "meta" and numbers.get(2) == 16
+        is_field = load.name == "payload" and (numbers[2], numbers[3], numbers[4]) in ((1, 9, 1), (1, 6, 1))
+        if (is_meta or is_field) and test.name == "cmp":
+            protocol = _compared(test)[0]
+    return attribute(NESTED | _FOR_XTABLES, messages.number(1, protocol) + messages.number(2, 0))
