@@ -59,6 +59,12 @@ def run_link_drill(call: handlers.Invocation) -> int:
     return link_drill.run(call)
 
 
+def run_explain(call: handlers.Invocation) -> int:
+    from cloudvip.cli import explain
+
+    return explain.run(call)
+
+
 def _flag(parser: _Parser, name: str, text: str) -> None:
     parser.add_argument(name, action="store_true", help=text)
 
@@ -73,6 +79,16 @@ def _add_reports(add: _AddCommand) -> None:
     _flag(doctor, "--verbose", "also print the checks that pass")
     text = "retry for up to SECONDS while all failures are temporary, as after a change of a policy"
     doctor.add_argument("--wait", type=_seconds, default=0.0, metavar="SECONDS", help=text)
+
+    text = "whether one connection passes this node, step by step, and what stops it; sends nothing to the network"
+    explain = add("explain", run_explain, text)
+    explain.add_argument("source", metavar="FROM", help="an address, or the name of a routed network or a VIP")
+    explain.add_argument("target", metavar="TO[:PORT]", help="the same; an IPv6 address with a port needs brackets")
+    text = "by default tcp with a port, and icmp without one"
+    explain.add_argument("--protocol", choices=("tcp", "udp", "icmp"), default="", type=str.lower, help=text)
+    text = "where the connection arrives; by default where the way back leads"
+    explain.add_argument("--interface", default="", metavar="NAME", help=text)
+    _flag(explain, "--json", _JSON)
 
     text = "print this node's metrics in the text format of Prometheus; calls the cloud only rarely"
     metrics = add("metrics", handlers.run_metrics, text)

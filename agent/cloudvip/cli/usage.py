@@ -9,6 +9,7 @@ EXIT = """exit status:
   0  all is well, or done
   1  there is a problem, or the command failed; the reason is printed
      status and doctor: this node would not take over. `status --json` says that in would_take_over, and ends with 0
+     explain: the connection does not pass, or that is not known
   2  wrong usage
   3  audit: the cloud could not be asked, so nothing is known to be wrong
      move and maintenance: the work goes on in the background

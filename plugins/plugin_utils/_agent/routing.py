@@ -63,6 +63,7 @@ def node_routing(model: Model, node: str, ports: InterfaceFacts) -> dict[str, An
         **({"aliases": aliases} if aliases else {}),
         **({"local_ports": local} if (local := model["routing"].get("local_ports")) else {}),
         **({"sync": sync} if sync["group"] else {}),
+        **({"log_drops": True} if model.get("log_drops") else {}),
         "cluster": {
             "interface": model["interfaces"][node],
             "addresses": [address for address in model["addresses"].values() if ":" not in address],

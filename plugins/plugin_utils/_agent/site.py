@@ -64,6 +64,7 @@ def site(model: Model, node: str) -> dict[str, Any]:
         **({"files": files} if (files := _by_service(model, "files")) else {}),
         **({"services": service_digests(model)} if model.get("services") else {}),
         **({"has_routes": True} if model.get("has_routes") else {}),
+        **({"log_drops": True} if model.get("log_drops") else {}),
         **({"behind": routing_summary(model)} if "routing" in model else {}),
         **({"ports": ports} if (ports := vip_ports(model)) else {}),
         **({"has_security_rules": True} if ports and cloud_of(model).has_ports else {}),

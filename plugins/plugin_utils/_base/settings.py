@@ -112,6 +112,11 @@ class Settings:
         "Whether routers synchronise their connection tracking with conntrackd, so that connections through SNAT or a "
         "stateful firewall survive a failover.",
     )
+    log_drops: bool = setting(
+        False,
+        "Whether routers log the packets that a network's filter, C(isolated) or the check of the source drops, with "
+        "the network's name and at a limited rate.",
+    )
     forwarding: str = setting(
         "auto",
         "The traffic that the firewall of routers forwards. V(routed) is IPv4 between the routed interfaces, and "

@@ -187,6 +187,7 @@ class Model(TypedDict, total=False):
     routed_groups: list[str]
     has_routes: bool
     sync_connections: bool
+    log_drops: bool
     routing: ModelRouting
     # While a node is absent: the customers that it may still have, as the fields of an `Owner` of `_run/ranges.py`.
     former_owners: list[list[str]]

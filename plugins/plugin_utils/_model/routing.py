@@ -56,7 +56,8 @@ def routing_of(
         for vip in configured
     ]
     routing: ModelRouting = {"subnets": subnets, "synced_group": groups[0] if is_shared else ""}
-    return {**router, "routing": routing}
+    logging: Model = {"log_drops": True} if settings.log_drops is True else {}
+    return {**router, "routing": routing, **logging}
 
 
 def check_isolation(

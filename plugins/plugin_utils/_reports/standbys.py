@@ -133,10 +133,9 @@ def _only_closed(vip: str, port: int, holder: Status, standby: Status) -> bool:
     # A node reports the ports of the inventory itself.
     if _is_among(port, filter(None, (parse_ports(each["ports"]) for each in declared))):
         return False
-    if all(vip in status.get("closed_at_vips", ()) for status in (holder, standby)):
-        at_holder, at_standby = (status["closed_at_vips"][vip]["tcp"] for status in (holder, standby))
-    else:
-        at_holder, at_standby = (status.get("closed_ports", ()) for status in (holder, standby))
+    if not all(vip in status.get("closed_at_vips", ()) for status in (holder, standby)):
+        return False
+    at_holder, at_standby = (status["closed_at_vips"][vip]["tcp"] for status in (holder, standby))
     return _is_among(port, at_standby) and not _is_among(port, at_holder)
 
 

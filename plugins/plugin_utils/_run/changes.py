@@ -31,6 +31,7 @@ _SWITCHES = {
     "notify": "notifications",
     "router": "packet forwarding",
     "sync_connections": "sharing of connections",
+    "log_drops": "logging of dropped packets",
 }
 # The model's keys whose change the list only names, because their values may be secret.
 _KEYS = {

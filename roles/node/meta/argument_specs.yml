@@ -99,6 +99,12 @@ argument_specs:
             survive a failover.
           type: bool
           default: false
+        node_log_drops:
+          description: >-
+            Whether routers log the packets that a network's filter, C(isolated) or the check of the source drops, with the network's name and
+            at a limited rate.
+          type: bool
+          default: false
         node_forwarding:
           description: >-
             The traffic that the firewall of routers forwards. V(routed) is IPv4 between the routed interfaces, and V(all) is everything that

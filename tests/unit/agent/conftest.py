@@ -61,6 +61,13 @@ def no_selinux(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.fixture(autouse=True)
+def no_firewall(monkeypatch):
+    """Keep doctor from copying this machine's network."""
+    monkeypatch.setattr("cloudvip.report.doctor.firewall.examine", lambda *_, **__: [])
+    monkeypatch.setattr("cloudvip.report.sockets._closed_at_vips", lambda _: {})
+
+
+@pytest.fixture(autouse=True)
 def durable_directory(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     """Keep the movers out of this machine's /var/lib and /run."""
     monkeypatch.setattr("cloudvip.core.node.DURABLE_DIRECTORY", str(tmp_path / "durable"))

@@ -7,11 +7,10 @@ import contextlib
 import json
 import tempfile
 from pathlib import Path
-from unittest.mock import patch
 from xml.etree import ElementTree
 
 import pytest
-from cloudvip.base import interfaces, netdev, packet_filter, transport
+from cloudvip.base import interfaces, netdev, transport
 from cloudvip.base.config import ConfigError, Reader, read
 from cloudvip.base.errors import CloudError
 from cloudvip.base.model import LinkState, Observation, Outcome, Presence, Vip, decide_audit, decide_monitor
@@ -233,33 +232,6 @@ def test_any_fail_count_of_crm_mon_parses(count):
     seen.find(".//resource_history").set("fail-count", count)
 
     list(crm_mon.find_obstacles(seen, "n2"))
-
-
-@quick
-@given(st.lists(pieces(":", "-A ", "FORWARD ", "own ", "DROP ", "-j ", "-g ", "-i a ", "! ", "'", most=5), max_size=4))
-@example([":own - [0:0]", "-A FORWARD -j own", "-A own -j own"])
-@example(["-A FORWARD -m comment --comment it's -j ACCEPT"])
-def test_any_rules_of_iptables_parse_or_raise_process_error(lines):
-    text = "\n".join(["*filter", ":FORWARD DROP [0:0]", *lines]).encode()
-    with (
-        patch("cloudvip.base.process.run", lambda _: text),
-        patch("cloudvip.base.packet_filter._ruleset", list),
-        contextlib.suppress(ProcessError),
-    ):
-        packet_filter.Ruleset().dropped_packets([packet_filter.Packet("a", "b")])
-
-
-def test_any_rules_of_nftables_parse_or_raise_process_error():
-    place = {"family": "inet", "table": "t"}
-    match = {"match": {"op": "==", "left": {"meta": {"key": "iifname"}}, "right": "a"}}
-    ruleset = [
-        {"chain": {**place, "name": "c", "hook": "forward", "policy": "drop"}},
-        {"rule": {**place, "chain": "c", "expr": [match, {"jump": {"target": "other"}}]}},
-    ]
-    with patch("cloudvip.base.process.run", lambda _: b""), patch("cloudvip.base.packet_filter._ruleset") as shown:
-        for shown.return_value in mutations(ruleset):
-            with contextlib.suppress(ProcessError):
-                packet_filter.Ruleset().dropped_packets([packet_filter.Packet("a", "b")])
 
 
 # Files

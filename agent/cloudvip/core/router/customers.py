@@ -12,8 +12,8 @@ from ipaddress import IPv4Address
 from typing import Dict, List, Mapping, Sequence, Tuple
 
 from cloudvip.base import process
+from cloudvip.base.netcopy.snapshot import OWN_TABLE
 from cloudvip.base.netdev import Interface
-from cloudvip.base.packet_filter import OWN_TABLE
 from cloudvip.core.router.settings import ANYWHERE, Permit, RoutedNetwork, Routing
 from cloudvip.core.router.syntax import (
     ICMP_ERROR,
@@ -30,6 +30,7 @@ from cloudvip.core.router.syntax import (
 _CLIENT, _SERVER = "ct original ip saddr", "ct reply ip saddr"
 # For each direction: where the network's address is in a packet and in a connection, and where its peer's is.
 _FIELDS = {"inbound": ("ip daddr", _SERVER, _CLIENT), "outbound": ("ip saddr", _CLIENT, _SERVER)}
+CONNECTION_ENDS = {direction: end for direction, (_field, end, _peer) in _FIELDS.items()}
 _RELATED_ERROR = "ct state related meta l4proto icmp"
 _COUNTER = re.compile(r"counter (\S+) \{\s+packets (\d+) bytes (\d+)")
 # The packets and the bytes of each counter, by its name.
@@ -73,7 +74,7 @@ def _rules(behind: Tuple[Tuple[str, Tuple[RoutedNetwork, ...]], ...]) -> Chains:
     for direction, (field, _end, _peer) in _FIELDS.items() if networks else ():
         _filter(chains, direction, networks)
         chains["counting"] += [
-            "counter name " + each for each in _lookups(field, "map", _counters(chains, direction, networks))
+            "counter name " + each for each in lookups(field, "map", _counters(chains, direction, networks))
         ]
     return chains
 
@@ -88,20 +89,22 @@ def _map(chains: Chains, interface: str, networks: Sequence[RoutedNetwork]) -> N
         (own, _slash, length), known = network.destination.partition("/"), network.known_as.partition("/")[0]
         hosts = IPv4Address(0xFFFFFFFF >> int(length))
         # `goto` ends the lookups, in which the new address might be found again.
-        arriving[network.destination] = "goto " + _chain(chains, "map", [f"ip saddr set ip saddr & {hosts} | {known}"])
+        arriving[network.destination] = "goto " + named_chain(
+            chains, "map", [f"ip saddr set ip saddr & {hosts} | {known}"]
+        )
         quoted = f"{int(IPv4Address(own))}/{length}"
-        errors[quoted] = "jump " + _chain(chains, "map_error", [requote(QUOTED_DESTINATION, own, known)])
+        errors[quoted] = "jump " + named_chain(chains, "map_error", [requote(QUOTED_DESTINATION, own, known)])
         # `ct state` also enables connection tracking, so that fragments are reassembled before they are mapped. Linux
         # before 5.16 would damage them.
         back = [f"{_RELATED_ERROR} {requote(QUOTED_SOURCE, known, own)}", f"ip daddr set ip daddr & {hosts} | {own}"]
-        leaving[network.known_as] = "goto " + _chain(chains, "unmap", back)
+        leaving[network.known_as] = "goto " + named_chain(chains, "unmap", back)
     for chain, match, field, verdicts in (
         # An error may come from any router on the way, so only the address that it quotes tells its network.
         ("arriving", f"iifname {interface} {ICMP_ERROR}", QUOTED_DESTINATION, errors),
         ("arriving", f"iifname {interface}", "ip saddr", arriving),
         ("leaving", f"oifname {interface}", "ip daddr", leaving),
     ):
-        chains[chain] += [f"{match} {lookup}" for lookup in _lookups(field, "vmap", verdicts)]
+        chains[chain] += [f"{match} {lookup}" for lookup in lookups(field, "vmap", verdicts)]
 
 
 def _filter(chains: Chains, direction: str, networks: Sequence[RoutedNetwork]) -> None:
@@ -111,14 +114,14 @@ def _filter(chains: Chains, direction: str, networks: Sequence[RoutedNetwork]) -
     if not filtered:
         return
     accepted = {each.known_as: [_accept(permit, peer) for permit in getattr(each, direction)] for each in filtered}
-    jumps = {known: "jump " + _chain(chains, direction, rules) for known, rules in accepted.items() if rules}
+    jumps = {known: "jump " + named_chain(chains, direction, rules) for known, rules in accepted.items() if rules}
     dropped = _counters(chains, "dropped_" + direction, filtered)
     chains[direction] += [
         f"{_RELATED_ERROR} accept",
-        *_lookups(end, "vmap", jumps),
+        *lookups(end, "vmap", jumps),
         # A rule ends at a lookup that finds nothing, so these drop only the packets of the filtered networks.
-        *(f"counter name {each} drop" for each in _lookups(end, "map", dropped)),
-        *(f"ct state invalid,untracked counter name {each} drop" for each in _lookups(field, "map", dropped)),
+        *(f"counter name {each} drop" for each in lookups(end, "map", dropped)),
+        *(f"ct state invalid,untracked counter name {each} drop" for each in lookups(field, "map", dropped)),
     ]
 
 
@@ -128,7 +131,7 @@ def _accept(permit: Permit, peer: str) -> str:
     return f"meta l4proto {permit.protocol}{ports}{peers} accept"
 
 
-def _lookups(field: str, kind: str, values: Mapping[str, str]) -> List[str]:
+def lookups(field: str, kind: str, values: Mapping[str, str]) -> List[str]:
     """Return the expressions that find the value of a field's network, one for each size of networks."""
     by_length: Dict[int, List[str]] = {}
     for network, value in values.items():
@@ -138,7 +141,7 @@ def _lookups(field: str, kind: str, values: Mapping[str, str]) -> List[str]:
     return [f"{field} & {mask:#x} {kind} {set_of(elements)}" for mask, elements in masks]
 
 
-def _chain(chains: Chains, purpose: str, rules: List[str]) -> str:
+def named_chain(chains: Chains, purpose: str, rules: List[str]) -> str:
     """Add a chain that is named after its rules, and return the name. Networks with equal rules share one."""
     name = f"{purpose}_{digest(rules)}"
     chains["chain " + name] = rules

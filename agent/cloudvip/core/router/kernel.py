@@ -12,6 +12,7 @@ from cloudvip.base.model import Vip
 from cloudvip.base.netdev import Interface, NetdevError, places, swap_dots_and_slashes, sysctl
 from cloudvip.core.mover import Mover
 from cloudvip.core.router import gate, migrations, routes, rules
+from cloudvip.core.router.drop_log import with_log
 from cloudvip.core.router.owners import RangeOwner, lost_ranges, owners_of
 from cloudvip.core.router.purge import purge_ranges
 from cloudvip.core.router.settings import Routing, routing_of
@@ -149,8 +150,12 @@ def _put_table(
     """
     ip, isolated = mover.netdev, _isolated(mover, routing, interfaces)
     is_waiting = routing.sync is not None and not is_settled(mover, claimed_name(mover, routing.sync.group))
-    # has_table() does not require the exemption, so that a table without it moves no group.
+    # has_table() does not require the exemption, the clamp or the log, so that a table without them moves no group.
     chains = rules.exempt_ipsec(rules.chains_of(routing, interfaces, isolated, is_waiting))
+    if chains and routing.interface_names(interfaces):
+        chains.update(rules.clamping(routing, interfaces))
+    if chains and routing.logs_drops:
+        chains = with_log(chains, routing, interfaces)
     wanted: Set[gate.XfrmPolicy] = set()
     if (isolated or routing.is_gated) and not migrations.is_service_running(mover.state):
         chains.update(rules.gate_chains(routing.snat_addresses))

@@ -6,8 +6,8 @@ from ipaddress import IPv4Address
 from typing import Container, Sequence
 
 from cloudvip.base.model import Vip
+from cloudvip.base.netcopy.snapshot import OWN_TABLE
 from cloudvip.base.netdev import Interface
-from cloudvip.base.packet_filter import OWN_TABLE
 from cloudvip.core.router import customers
 from cloudvip.core.router.gate import MARK
 from cloudvip.core.router.settings import Alias, ClusterTraffic, Routing, SyncSettings
@@ -30,7 +30,8 @@ DELETE = f"table {TABLE}\ndelete table {TABLE}\n"
 # Each chain's hook and priority. Filtering and SNAT run before the standard priorities, or firewalld would reject
 # packets that we drop, and masquerade packets that we translate.
 _HOOKS = {
-    "arriving": ("filter hook prerouting", -300),
+    # Before the priority of `raw`, whose rules would otherwise see a mapped source or not, by the order of loading.
+    "arriving": ("filter hook prerouting", -310),
     "reverse_path": ("filter hook prerouting", -10),
     "marking": ("filter hook prerouting", 1000),
     "unmarking": ("filter hook forward", -1000),
@@ -40,12 +41,13 @@ _HOOKS = {
     "forward": ("filter hook forward", -10),
     "outbound": ("filter hook forward", -9),
     "inbound": ("filter hook forward", -8),
+    "clamping": ("filter hook forward", 900),
     "counting": ("filter hook forward", 1000),
     "postrouting": ("nat hook postrouting", 90),
     "untranslated": ("filter hook postrouting", 200),
     "leaving": ("filter hook postrouting", 300),
 }
-_LISTED_PART = re.compile(r"^\t((?:chain|counter) \S+) \{", re.MULTILINE)
+_LISTED_PART = re.compile(r"^\t((?:chain|counter|limit) \S+) \{", re.MULTILINE)
 # Matches for a mid-stream TCP packet whose connection the kernel does not track.
 _UNKNOWN = ("ct state new tcp flags & (syn | ack) != syn", "meta l4proto tcp ct state invalid")
 
@@ -95,6 +97,13 @@ def exempt_ipsec(chains: Chains) -> Chains:
     }
 
 
+def clamping(routing: Routing, interfaces: Sequence[Interface]) -> Chains:
+    """Return the chain that limits TCP's segments to the MTU of both routes. ICMP's errors often do not get through."""
+    names = set_of(f'"{name}"' for name in routing.interface_names(interfaces))
+    clamp = "tcp flags & (syn | rst) == syn tcp option maxseg size set rt mtu"
+    return {"clamping": [f"meta nfproto ipv4 {way} {names} {clamp}" for way in ("iifname", "oifname")]}
+
+
 def gate_chains(snat_addresses: Sequence[str]) -> Chains:
     """Return the chains that mark packets so that they pass the gate. The node's filter chains do not see the mark."""
     mark, unmark = f"meta mark 0 meta mark set {MARK}", f"meta mark {MARK} meta mark set 0"
@@ -131,8 +140,9 @@ def update(chains: Chains, listed: str) -> str:
     Counters keep counting, and the chains of unchanged networks, whose names follow from their rules, stay.
     """
     present = _LISTED_PART.findall(listed)
-    # What refers to a chain or a counter has to go first.
-    gone = sorted((part for part in present if part not in chains), key=lambda part: part.split()[1] not in _HOOKS)
+    # What refers to a chain or a counter has to go first: the base chains, and otherwise what was made later.
+    unwanted = (part for part in reversed(present) if part not in chains)
+    gone = sorted(unwanted, key=lambda part: part.split()[1] not in _HOOKS)
     lines = [f"delete {kind} {TABLE} {name}\n" for kind, name in map(str.split, gone)]
     return "".join(lines) + table(chains, set(present))
 

@@ -109,6 +109,7 @@ class Routing(NamedTuple):
     cluster: Optional[ClusterTraffic] = None
     attached: Tuple[str, ...] = ()
     local_ports: Tuple[LocalPort, ...] = ()
+    logs_drops: bool = False
 
     @property
     def translated(self) -> List[Vip]:
@@ -274,4 +275,5 @@ def _parse(config: Config) -> Routing:
         for each in vip_interfaces(config.file)
         if each.address != own and routed.intersection(each.vips)
     )
-    return Routing(subnets, sync, tuple(vips.values()), aliases, own, cluster, attached, local_ports)
+    logs_drops = top.values().get("log_drops") is True
+    return Routing(subnets, sync, tuple(vips.values()), aliases, own, cluster, attached, local_ports, logs_drops)

@@ -8,7 +8,7 @@ from typing import Dict, Iterable, List, Sequence
 from cloudvip.base.model import Vip
 from cloudvip.base.netdev import Interface, name_of
 
-# The lines of each part of the table. A base chain's key is its name; any other key is `chain NAME` or `counter NAME`.
+# The lines of each part of the table. A base chain's key is its name; any other is like `chain NAME` or `limit NAME`.
 Chains = Dict[str, List[str]]
 ICMP_ERROR = "icmp type { destination-unreachable, time-exceeded }"
 # The addresses of the packet that an ICMP error quotes.

@@ -8,6 +8,7 @@ from cloudvip.base.config import Config
 from cloudvip.base.findings import Finding
 from cloudvip.base.fitness import Loss
 from cloudvip.base.model import Vip
+from cloudvip.base.netcopy.snapshot import Snapshot
 from cloudvip.base.netdev import name_of
 from cloudvip.clouds.driver import NodeView
 from cloudvip.core.mover import Mover
@@ -46,6 +47,8 @@ class ExaminedNode(NodeView):
         self.source_checks: Optional[Dict[str, Any]] = None
         # The VIPs' ports that the firewall closes. A port has the same cause on all nodes.
         self.closed_ports: Set[Loss] = set()
+        # The node's network and firewall, once a step has read them: see firewall.py.
+        self.snapshot: Optional[Snapshot] = None
 
     @property
     def client_interfaces(self) -> Tuple[str, ...]:

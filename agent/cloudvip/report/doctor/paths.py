@@ -31,7 +31,7 @@ class ServedNetwork(NamedTuple):
     network: IPv4Network
     interface: str
     via: str
-    hosts: List[str]
+    hosts: Tuple[str, ...]
 
     def __str__(self) -> str:
         return f"{self.name} ({self.network})"
@@ -166,9 +166,9 @@ def _own_addresses(node: ExaminedNode) -> Set[str]:
     return {vip.address for vip in node.vips}.union(*(interface.addresses for interface in node.interfaces))
 
 
-def _hosts(network: IPv4Network, own: Set[str]) -> List[str]:
+def _hosts(network: IPv4Network, own: Set[str]) -> Tuple[str, ...]:
     ends = (network[1], network[-2]) if network.num_addresses > 2 else (network[0],)
-    return [str(host) for host in ends if str(host) not in own]
+    return tuple(str(host) for host in ends if str(host) not in own)
 
 
 def _attached(node: ExaminedNode, subnet: IPv4Network) -> List[str]:

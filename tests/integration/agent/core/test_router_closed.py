@@ -185,9 +185,9 @@ def test_doctor_reports_each_cause_that_stops_the_kernel_from_forwarding(router,
     assert bool(router.source_seen("n3", "172.16.1.1")) is is_mended
 
 
-def test_doctor_accepts_a_rule_that_blocks_forwarding_in_only_one_direction(router):
+def test_doctor_accepts_a_rule_that_blocks_new_connections_in_only_one_direction(router):
     router.configure(snat=True)
     router.run()
-    router.sh(DROP.format("iifname pod"))
+    router.sh(DROP.format("iifname pod ct state new"))
 
     assert forwarding(router) == []

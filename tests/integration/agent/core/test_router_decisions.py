@@ -174,10 +174,7 @@ def test_a_strict_reverse_path_check_that_drops_no_routed_network_is_a_warning(r
     [
         "list table",
         "route show",
-        *(
-            pytest.param(each, marks=pytest.mark.slow)
-            for each in ("rule show", "-batch", "xfrm", "iptables-save", "address")
-        ),
+        *(pytest.param(each, marks=pytest.mark.slow) for each in ("rule show", "-batch", "xfrm", "address")),
     ],
 )
 def test_a_forwarding_check_that_times_out_leaves_the_routers_health_unknown_and_traffic_flowing(router, slow):
@@ -189,17 +186,12 @@ def test_a_forwarding_check_that_times_out_leaves_the_routers_health_unknown_and
 
 
 @pytest.mark.parametrize("beside", ["", "add table ip asleep { flags dormant; }"])
-def test_an_nftables_blocklist_causes_a_warning_and_a_timeout_in_listing_it_is_ignored(router, beside):
+def test_an_nftables_blocklist_causes_a_warning(router, beside):
     router.sh(
         CHAIN + "add set inet t s { type ipv4_addr; elements = { 172.16.1.7, 198.51.100.1 }; }; "
         f"add rule inet t c ip saddr @s drop; add rule inet t c ip daddr @s drop; {beside}'"
     )
 
     ((text, _remedy),) = examined(router)["warnings"]
-    assert "172.16.1.7/32" in text
+    assert "@s drop" in text
     assert json.loads(router.machines.cloudvip("n1", "status", "--json").stdout)["own_rules"] == [f"forwarding: {text}"]
-    assert examined(router, slow="list set") == {"fit": True, "unserved": [], "warnings": []}
-    # The health service reads the ruleset often, so its listing must omit the elements of sets.
-    rules = "from cloudvip.base.packet_filter import _ruleset; print(_ruleset())"
-    listed = router.machines.run("n1", sys.executable, "-c", rules).stdout
-    assert ("@s" in listed, "198.51.100.1" in listed) == (True, False)

@@ -8,11 +8,13 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from cloudvip.base import port_sets
-from cloudvip.base.packet_filter import ANYONE, Packet, Ruleset
+from cloudvip.base.netcopy.scan import closed_ports
+from cloudvip.base.netcopy.traffic import TrafficClass
 from cloudvip.report import sockets
+from cloudvip.report.doctor.ports import published
 
 from lab.fabric import ns
+from tests.integration.roles.firewall.copies import in_copy
 from tests.integration.roles.firewall.hosts import ADDRESSES, HTTP, NODE, STRANGER, VIP, Host
 
 pytestmark = [pytest.mark.root]
@@ -23,17 +25,18 @@ NAT = "table inet n { chain p { type nat hook prerouting priority -100; tcp dpor
 def node(tmp_path: Path) -> Iterator[Host]:
     """A node without a firewall, with a server at all of its addresses."""
     with Host(tmp_path, "none").make() as host, host.serve(NODE, HTTP):
+        host.run("sh", "-ec", "; ".join(f"ip route add default via {each}" for each in ADDRESSES[STRANGER]))
         yield host
 
 
 def served(host: Host) -> set[int]:
     """Return the IP versions with which a client reaches the VIP. Asserts that the agent predicts the same."""
-    predicted = set()
-    with ns.enter(f"{host.name}-node"):
-        ruleset = Ruleset()
-        for version, address in zip((4, 6), ADDRESSES[VIP], strict=True):
-            chains = ruleset.closed_ports(Packet("near", "", ANYONE, "tcp", 0, address, ("far",)))
-            predicted |= set() if port_sets.union(ports for ports, _ in chains) >> HTTP & 1 else {version}
+    closed = in_copy(host, lambda trial: closed_ports(trial, dict.fromkeys(ADDRESSES[VIP], ("near", "far"))))
+    # An address with destination NAT is left out.
+    ranges = {
+        version: closed.get(each, {}).get("tcp", ()) for version, each in zip((4, 6), ADDRESSES[VIP], strict=True)
+    }
+    predicted = {version for version, each in ranges.items() if not any(first <= HTTP <= last for first, last in each)}
     assert predicted == {version for version in (4, 6) if host.connects(STRANGER, VIP, HTTP, version)}
     return predicted
 
@@ -86,11 +89,11 @@ def test_the_agent_predicts_from_iptables_rules_whether_clients_reach_a_vips_por
 
 
 DOCKER = """iptables -P INPUT DROP; iptables -N DOCKER-USER; iptables -A FORWARD -j DOCKER-USER
-iptables -t nat -A PREROUTING -m addrtype --dst-type LOCAL -p tcp --dport 443 -j DNAT --to-destination 172.17.0.2
+iptables -t nat -A PREROUTING -m addrtype --dst-type LOCAL -p tcp --dport 443 -j DNAT --to-destination 198.51.100.2
 """
 PUBLISHING = f"""nft -f - <<END
 {nftables("counter")}
-table ip d {{ chain p {{ type nat hook prerouting priority -100; tcp dport 443 dnat to 172.17.0.2; }}; }}
+table ip d {{ chain p {{ type nat hook prerouting priority -100; tcp dport 443 dnat to 198.51.100.2; }}; }}
 add table ip own; add set ip own clients {{ type ipv4_addr; }}
 add chain ip own f {{ type filter hook forward priority 0; }}
 END
@@ -109,12 +112,12 @@ END
 def test_a_port_counts_as_published_until_a_rule_for_forwarding_limits_its_clients(
     node: Host, publishing: str, limit: str
 ) -> None:
-    def published_after(command: str) -> int:
+    def published_after(command: str) -> bool:
         node.run("sh", "-ec", command)
-        with ns.enter(f"{node.name}-node"):
-            return Ruleset().published_ports(Packet("near", "", "198.18.0.1", "tcp", 0, ADDRESSES[VIP][0]), "10.0.0.0")
+        declared = TrafficClass("10.0.0.0/16", ADDRESSES[VIP][0], "tcp", "443", ("near",))
+        return bool(in_copy(node, lambda trial: published(trial, [declared])))
 
-    assert (published_after(publishing), published_after(limit)) == (1 << 443, 0)
+    assert (published_after(publishing), published_after(limit)) == (True, False)
 
 
 def test_only_unconnected_udp_sockets_count_as_listening(node: Host) -> None:
@@ -125,7 +128,7 @@ def test_only_unconnected_udp_sockets_count_as_listening(node: Host) -> None:
     ):
         sender.bind(("0.0.0.0", 0))
         connected.connect((ADDRESSES[STRANGER][0], 53))
-        found = vars(sockets)["_listeners"]()
+        found = sockets.listeners()
 
     udp = {(each["address"], each["ephemeral"]) for each in found["udp_listeners"]}
     assert udp == {("0.0.0.0", True), *((address, False) for address in ADDRESSES[NODE])}

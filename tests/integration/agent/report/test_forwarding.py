@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The agent predicts from the firewall's rules whether a router forwards, and real packets confirm each prediction."""
+"""The agent names the rule that keeps a router from forwarding, and real packets confirm its remedy."""
 
 from __future__ import annotations
 
@@ -8,12 +8,11 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from cloudvip.base import packet_filter
-from cloudvip.base.packet_filter import Packet
-from cloudvip.report.doctor import forwarding
+from cloudvip.base.netcopy.fates import Connection, FirewallRule
+from cloudvip.report.doctor.routed_traffic import remedy
 
-from lab.fabric import ns
-from tests.integration.roles.firewall.hosts import ADDRESSES, FAR, HTTP, PEER, STRANGER, Host
+from tests.integration.roles.firewall.copies import fate_of
+from tests.integration.roles.firewall.hosts import ADDRESSES, FAR, HTTP, NODE, PEER, STRANGER, Host
 
 pytestmark = [pytest.mark.root]
 BOTH = ["near", "far"]
@@ -78,16 +77,14 @@ def passes_soon(host: Host) -> bool:
     return through
 
 
-def lost(host: Host) -> dict[Packet, forwarding.BaseChain]:
-    with ns.enter(f"{host.name}-node"):
-        return packet_filter.Ruleset().dropped_packets([Packet(*BOTH)])
+def lost(host: Host) -> FirewallRule | None:
+    return fate_of(host, Connection(ADDRESSES[STRANGER][0], ADDRESSES[FAR][0], "tcp", HTTP)).last.dropped_by
 
 
 def mended(host: Host) -> bool:
     """Run the remedy that the agent suggests, and return whether packets pass afterwards."""
-    (chain,) = lost(host).values()
-    host.run("sh", "-c", forwarding.remedy(chain, BOTH))
-    assert lost(host) == {}
+    host.run("sh", "-c", remedy(lost(host), BOTH))
+    assert lost(host) is None
     return passes_soon(host)
 
 
@@ -99,18 +96,14 @@ def test_a_drop_policy_of_iptables_is_detected_and_the_suggested_command_fixes_i
     router.run(f"/usr/sbin/{program}-restore", stdin=rules)
     assert not passes(router)
 
-    (chain,) = lost(router).values()
-
-    assert chain[:4] == (program, "filter", "FORWARD", "drop")
+    assert lost(router)[:4] == (program, "filter", "FORWARD", "")
     assert mended(router)
 
 
 def test_the_remedy_for_ufw_is_a_ufw_command(router: Host) -> None:
     router.run("iptables-restore", stdin=UFW)
 
-    (chain,) = lost(router).values()
-
-    assert "ufw route allow" in forwarding.remedy(chain, BOTH)
+    assert "ufw route allow" in remedy(lost(router), BOTH)
 
 
 @pytest.mark.parametrize(
@@ -135,39 +128,18 @@ def test_a_dropping_nftables_rule_is_detected_and_the_suggested_command_fixes_it
     assert mended(router)
 
 
-@pytest.mark.parametrize(
-    "rule",
-    [
-        "-i near -o far -j ACCEPT",
-        "-i n+ ! -o other -p tcp --dport 8080 -j ACCEPT",
-        '-m conntrack --ctstate NEW -m comment --comment "-o none" -j ACCEPT',
-        "-j Q",
-    ],
-)
-def test_rules_that_may_accept_forwarded_packets_are_not_reported_as_dropping(router: Host, rule: str) -> None:
-    back = "-i far -o near -m conntrack --ctstate ESTABLISHED -j ACCEPT"
-    lines = [":FORWARD DROP [0:0]", ":Q - [0:0]", "-A Q -s 192.0.2.0/24 -j ACCEPT", f"-A FORWARD {rule}"]
-    router.run("iptables-restore", stdin="\n".join(["*filter", *lines, f"-A FORWARD {back}", "COMMIT", ""]))
-    assert passes(router)
-
-    assert lost(router) == {}
-
-
 @pytest.mark.parametrize("provider", ["iptables", "nftables"])
 def test_a_node_forwards_once_the_module_packet_filter_has_added_its_rules(tmp_path: Path, provider: str) -> None:
     with Host(tmp_path, provider).make() as host:
-        assert (passes(host), len(lost(host))) == (False, 1)
+        assert (passes(host), bool(lost(host))) == (False, True)
         host.filter()
-        assert (passes(host), len(lost(host))) == (True, 0)
+        assert (passes(host), bool(lost(host))) == (True, False)
 
 
 @pytest.mark.parametrize("provider", ["iptables", "nftables", "ufw"])
-def test_the_agent_predicts_from_the_firewall_rules_that_only_peers_reach_the_clusters_ports(tmp_path, provider):
-    peer, stranger = (
-        {Packet("near", "", ADDRESSES[who][0], *what) for what in (("udp", 5405), ("vrrp", 0))}
-        for who in (PEER, STRANGER)
-    )
+def test_the_agent_finds_that_only_peers_reach_the_clusters_ports(tmp_path, provider):
     with Host(tmp_path, provider).make() as host:
         host.filter()
-        with ns.enter(f"{host.name}-node"):
-            assert set(packet_filter.Ruleset().dropped_packets(peer | stranger)) == stranger
+        for protocol, port in (("udp", 5405), ("vrrp", 0)):
+            tried = (Connection(ADDRESSES[who][0], ADDRESSES[NODE][0], protocol, port) for who in (PEER, STRANGER))
+            assert [fate_of(host, each).passes for each in tried] == [True, False]

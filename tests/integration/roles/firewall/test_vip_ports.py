@@ -10,9 +10,10 @@ from itertools import product
 from typing import Any
 
 import pytest
-from cloudvip.base.packet_filter import Packet, Ruleset
+from cloudvip.base.netcopy.fates import Connection
 
 from lab.fabric import ns
+from tests.integration.roles.firewall.copies import in_copy
 from tests.integration.roles.firewall.hosts import ADDRESSES, HTTP, NODE, PEER, SSH, STRANGER, VIP, Host
 
 pytestmark = [pytest.mark.root]
@@ -42,7 +43,7 @@ def servers(host: Host) -> Iterator[socket.socket]:
 def reached(host: Host, versions: tuple[int, ...] = (4, 6)) -> set[Way]:
     """Return the open paths as (client, address, protocol, port).
 
-    Asserts that the IP versions agree, and that the agent's reading of the ruleset predicts the same.
+    Asserts that the IP versions agree, and that the agent's copy of the network gives the same.
     """
     ways = list(product((STRANGER, PEER), (VIP, NODE), ("tcp", "udp"), (SAMBA, HTTP, DNS)))
     ways = [way for way in ways if (way[2] == "udp") == (way[3] == DNS)]
@@ -57,9 +58,7 @@ def reached(host: Host, versions: tuple[int, ...] = (4, 6)) -> set[Way]:
                 while True:
                     who, where = receiver.recv(99).decode().split()
                     found[-1].add((who, where, "udp", DNS))
-        with ns.enter(f"{host.name}-node"):
-            ruleset = Ruleset()
-            assert found[-1] == {way for way in ways if not _is_closed(ruleset, way, version)}
+        assert found[-1] == _predicted(host, ways, version)
     assert found[0] == found[-1]
     return found[0]
 
@@ -82,10 +81,10 @@ def _is_connected(client: socket.socket) -> bool:
     return False
 
 
-def _is_closed(ruleset: Ruleset, way: Way, version: int) -> bool:
-    source, destination = (ADDRESSES[name][version == 6] for name in way[:2])
-    chains = ruleset.closed_ports(Packet("near", "", source, way[2], 0, destination))
-    return any(ports >> way[3] & 1 for ports, _chain in chains)
+def _predicted(host: Host, ways: list[Way], version: int) -> set[Way]:
+    tried = {Connection(*(ADDRESSES[name][version == 6] for name in way[:2]), *way[2:]): way for way in ways}
+    fates = in_copy(host, lambda trial: trial.fates(list(tried)))
+    return {way for connection, way in tried.items() if fates[connection].request.arrival}
 
 
 def test_a_port_is_open_only_at_its_vip_and_for_its_clients_until_it_is_deleted(host: Host) -> None:

@@ -56,10 +56,11 @@ def command_lines(parser, words=()):
     below = next((action.choices for action in actions if isinstance(action.choices, dict)), {})
     for name, command in below.items():
         yield from command_lines(command, (*words, name))
+    required = ["1" for action in actions if not action.option_strings and action.nargs is None]
     if not below:
-        yield [*words, *("1" for action in actions if not action.option_strings and action.nargs is None)]
+        yield [*words, *required]
     if any("--json" in action.option_strings for action in actions):
-        yield [*words, "--json"]
+        yield [*words, *required, "--json"]
 
 
 def crashed(monkeypatch, arguments):

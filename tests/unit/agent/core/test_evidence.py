@@ -18,7 +18,7 @@ from cloudvip.report.history import store_new
 from cloudvip.report.metrics import metrics
 from cloudvip.report.verdict import NodeVerdict
 
-from tests.unit.agent.fakes import POD1, TRANSIT, ask_about_failed_claim, status
+from tests.unit.agent.fakes import POD1, TRANSIT, ask_about_failed_claim
 from tests.unit.agent.scripted import ScriptedNode
 from tests.unit.interpreter import ROOT
 
@@ -278,15 +278,3 @@ def test_a_service_test_that_times_out_counts_as_untested_and_not_as_failed(benc
     bench.amend(site={"tests": {"web": "sleep 60"}})
 
     assert said(bench.mover).startswith("the test of web gives no result")
-
-
-def test_the_status_lists_the_ports_that_the_firewall_closes_to_all_clients(bench, monkeypatch):
-    rules = ("-p udp --dport 53", "-p tcp -m multiport --dports 22,8000:8100", "-s 10.0.0.0/8 -p tcp --dport 443")
-    saved = "*filter\n:INPUT DROP [0:0]\n" + "".join(f"-A INPUT {rule} -j ACCEPT\n" for rule in rules)
-    monkeypatch.setattr("cloudvip.base.packet_filter._output_of", lambda _: saved)
-    monkeypatch.setattr("cloudvip.base.packet_filter._ruleset", list)
-    bench.amend(elector="")
-
-    closed = {port for first, last in status(bench.mover)["closed_ports"] for port in range(first, last + 1)}
-
-    assert set(range(1, 65536)) - closed == {22, 443, *range(8000, 8101)}

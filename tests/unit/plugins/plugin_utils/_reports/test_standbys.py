@@ -11,7 +11,7 @@ CLOSES = "the firewall closes port 443 of haproxy"
 
 def firewall(*opened):
     """The status of a node whose firewall opens port 443 at these VIPs only."""
-    return {"closed_ports": [], "closed_at_vips": {vip: {"tcp": [[443, 443]] * (vip not in opened)} for vip in VIPS}}
+    return {"closed_at_vips": {vip: {"tcp": [[443, 443]] * (vip not in opened)} for vip in VIPS}}
 
 
 @pytest.mark.parametrize(
@@ -23,8 +23,8 @@ def firewall(*opened):
         ("::", firewall(*VIPS), firewall(SHOP), [f"{CLOSES} at {SIX}"]),
         ("0.0.0.0", firewall(*VIPS), firewall(SHOP, MAIL), []),
         (SHOP, firewall(*VIPS), firewall(SHOP), []),
-        # An older agent does not know the ports of each VIP.
-        ("*", {"closed_ports": []}, firewall(SHOP), []),
+        # The holder's firewall could not be tried.
+        ("*", {}, firewall(SHOP), []),
         # A port that the inventory declares is reported by the standby itself.
         ("*", firewall(SHOP), {**firewall(), "vip_ports": [{"address": SHOP, "protocol": "tcp", "ports": "443"}]}, []),
     ],

@@ -33,6 +33,11 @@ def node(holds: bool = False, kind: str | None = None, temporary: bool = True, *
     return {**status, "groups": {"a": group}, **values}
 
 
+def closing(*ranges):
+    """Return the key of a status that lists the TCP ports which the firewall closes."""
+    return {"closed_at_vips": {"192.0.2.50": {"tcp": ranges}}}
+
+
 def readiness(obstacle=""):
     """Return the keys of a status that say whether the node would take over."""
     reasons = [{"text": obstacle, "remedy": "", "temporary": True, "kind": ""}] if obstacle else []
@@ -305,12 +310,12 @@ def files(digest, changed_at, started_at):
         ({"listeners": [{**WEB, "address": "::", "unit": ""}, {**WEB, "address": "*"}]}, ALL_IS_WELL),
         ({"listeners": [{**WEB, "address": "*", "unit": ""}]}, "n2: would not take over: web needs port 443"),
         ({"listeners": [{**DATABASE, "address": "192.0.2.12"}]}, "postgres does not listen for the VIPs"),
-        ({"closed_ports": [[23, 443]]}, "n2: would not take over: the firewall closes port 443 of haproxy"),
-        ({"closed_ports": [[444, 65535]], "listeners": [DATABASE]}, "closes port 5432"),
+        (closing([23, 443]), "n2: would not take over: the firewall closes port 443 of haproxy"),
+        ({**closing([444, 65535]), "listeners": [DATABASE]}, "closes port 5432"),
     ],
 )
 def test_a_standbys_files_listeners_and_open_ports_are_compared_with_the_holders(standby, expected):
-    holder = node(True, services={"web": "active"}, listeners=[WEB, DATABASE], **files("same", 5, 0))
+    holder = node(True, services={"web": "active"}, listeners=[WEB, DATABASE], **files("same", 5, 0), **closing())
 
     verdict = judge(cluster(holder, node(**standby)))
 
@@ -319,9 +324,9 @@ def test_a_standbys_files_listeners_and_open_ports_are_compared_with_the_holders
 
 
 def test_a_replica_whose_database_port_is_closed_would_not_take_over():
-    leader = node(True, listeners=[DATABASE], elector_unit="patroni")
+    leader = node(True, listeners=[DATABASE], elector_unit="patroni", **closing())
 
-    assert judge(cluster(leader, node(listeners=[DATABASE], closed_ports=[[5432, 5432]]))).fails(strict=False)
+    assert judge(cluster(leader, node(listeners=[DATABASE], **closing([5432, 5432])))).fails(strict=False)
 
 
 def test_a_vip_that_the_cloud_delivers_elsewhere_is_reported_as_not_served():
