@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Read the nodes' status and history, and give the verdict. Nothing is changed."""
+"""Read the nodes' status and history, give the verdict, and explain a connection. Nothing is changed."""
 
 from __future__ import annotations
 
 from ..plugin_utils._base.action import StepAction, Steps
+from ..plugin_utils._run.explain import follow_connection, join_explanations
 from ..plugin_utils._run.operations import merge_histories
 from ..plugin_utils._run.verdict import judge_clusters, read_node_status
 
@@ -11,6 +12,8 @@ STEPS: Steps = {
     "read": read_node_status,
     "judge": judge_clusters,
     "merge_histories": merge_histories,
+    "follow_connection": follow_connection,
+    "join_explanations": join_explanations,
 }
 
 

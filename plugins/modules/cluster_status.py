@@ -5,7 +5,8 @@
 
 DOCUMENTATION = r"""
 module: cluster_status
-short_description: Read the nodes' status and history, and give the verdict (internal)
+short_description: Read the nodes' status and history, give the verdict, and explain a connection
+  (internal)
 version_added: 0.9.0
 author: The cloudvip authors (!UNKNOWN)
 description:
@@ -23,6 +24,10 @@ options:
         C(passed). Call it once for the play.
       merge_histories: Merge the move histories that the nodes have registered in the variable
         C(results), and return the C(lines).
+      follow_connection: Return in C(answer) the result of C(cloudvip explain --json), also
+        for an unreachable node. Call it as root.
+      join_explanations: Return the report's C(lines), and whether the connection C(passes)
+        on all nodes. Call it once for the play.
   ask:
     description: Whether to connect to the node at all. For V(read).
     type: bool
@@ -44,7 +49,7 @@ options:
       and the C(present) ones. For V(read).
     type: str
   nodes:
-    description: The nodes of the cluster.
+    description: The nodes of the cluster. For V(read), V(merge_histories).
     type: list
     elements: str
   present:
@@ -52,7 +57,7 @@ options:
     type: list
     elements: str
   hosts:
-    description: The nodes whose clusters are judged. For V(judge).
+    description: The nodes whose clusters are judged. For V(judge), V(join_explanations).
     type: list
     elements: str
   answers:
@@ -82,6 +87,24 @@ options:
   results:
     description: The variable in which each node has registered the output of C(cloudvip history
       --json). For V(merge_histories).
+    type: str
+  source:
+    description: The client's address, or the name of its network. For V(follow_connection).
+    type: str
+  target:
+    description: The server's address or name, and after a colon its port. For V(follow_connection).
+    type: str
+  protocol:
+    description: C(tcp), C(udp) or C(icmp); if it is empty, C(tcp) with a port and C(icmp) without
+      one. For V(follow_connection).
+    type: str
+  interface:
+    description: The interface on which the connection arrives; if it is empty, that of the
+      way back. For V(follow_connection).
+    type: str
+  explained:
+    description: The variable in which each of the C(hosts) has registered the result of C(follow_connection).
+      For V(join_explanations).
     type: str
 """
 

@@ -13,7 +13,7 @@ from ...module_utils._cloud.rule_sets import Rule
 from .._security import servers
 from .._security.admission import INGRESS
 from .._security.links import NOT_FOR_CLIENTS, Link, RuleFinding, SecurityView, matched_by
-from .._security.route_tables import own_tables
+from .._security.route_tables import missing_routes, own_tables
 from .._security.routers import Router
 from .._security.servers import LinkClients
 from .._security.tracking import needs_tracking
@@ -89,6 +89,7 @@ def defects(cluster: ClusterStatuses) -> Iterator[RuleFinding]:
     """Yield the other faults of the security rules and route tables, which cost only some connections."""
     view = cluster.security
     yield from view.findings
+    yield from missing_routes(view)
     for holder, group in _held(cluster):
         # If a run would restore the cluster's own group, a rule of the user's is the wrong remedy.
         if not cluster.cloud_problems:

@@ -8,6 +8,7 @@ from collections.abc import Iterator, Mapping
 
 from .._base.types import Model
 from .links import Data, SecurityView, rules_for_ports
+from .route_tables import inbound_routes
 from .routers import Router
 from .traffic import ConnectionSet, between, collapsed
 from .wording import listed, rule_text
@@ -26,9 +27,9 @@ def new_customers(model: Model, facts: Mapping[str, Data], view: SecurityView) -
     for finding in Router(view, model["nodes"][0]).unserved_customers(vips, networks):
         yield f"Notice: {finding.text}. If that is not intended:"
         yield from (f"  -> {step}" for step in finding.remedy.splitlines())
+    # Terraform may have the route, but hardly beside routes in the inventory.
+    routes = inbound_routes(view)
     for link in view.links:
-        # Terraform may have the route, but hardly beside routes in the inventory.
-        routes = between(route for other in view.links if not other.networks for route in other.routes)
         unrouted = between(networks.intersection(link.mapped.values())) - routes if routes else ConnectionSet()
         if unrouted:
             yield (

@@ -173,4 +173,4 @@ def test_every_playbook_that_changes_a_cluster_takes_and_releases_the_lock():
         if states[:1] + states[-1:] != ["taken", "released"]:
             without.add(file.stem)
 
-    assert without == {"doctor", "fence_agent", "history", "report", "status"}
+    assert without == {"doctor", "explain", "fence_agent", "history", "report", "status"}

@@ -168,3 +168,27 @@ def test_the_status_says_that_the_nodes_lag_behind_the_rules_and_a_run_says_what
     assert (findings(after), list(local_ports.notice(cloud.model, after, view(cloud)))) == ("", [])
     cloud.lists[0].append(HTTPS)
     assert "keep the routers from forwarding TCP 443" in findings(after)
+
+
+@pytest.mark.parametrize(
+    ("routed", "keys", "has_snat", "is_well"),
+    [
+        ([MAPPED, "100.64.4.0/24"], {}, False, True),
+        (["100.64.0.0/16"], {}, False, True),
+        # The routes are somebody else's, such as Terraform's.
+        ([], {}, False, True),
+        ([MAPPED, "100.64.9.0/24"], {}, False, False),
+        ([MAPPED], {}, True, False),
+        ([MAPPED], {"inbound": []}, False, False),
+        ([MAPPED], {"inbound": []}, True, True),
+    ],
+)
+def test_a_mapped_customer_without_a_route_fails_the_verdict_if_the_others_have_one(routed, keys, has_snat, is_well):
+    networks = [
+        {"name": "acme", "destination": CUSTOMER, "mapped_to": MAPPED},
+        {"name": "other", "destination": "172.16.2.0/24", "mapped_to": "100.64.4.0/24", **keys},
+    ]
+    routes = [{"route_table_id": TABLE, "destination": each} for each in routed]
+    cloud = opened(Cloud({**TRANSIT, "routes": routes, "snat": has_snat}, {**POD, "networks": networks}))
+
+    assert ("no entry of `routes` leads 100.64.4.0/24" not in cloud.verdict(), cloud.is_well()) == (is_well, is_well)
