@@ -15,7 +15,7 @@ from .._base.problems import RefusalError
 from .._base.types import Model
 from .._base.values import switch
 from .._engines import ENGINES
-from . import firewall_opening
+from . import ban_daemons, firewall_opening
 from .role import RolePlanner
 
 _FIREWALLD = "firewalld.service"
@@ -96,6 +96,7 @@ class FirewallPlanner(RolePlanner):
         kept = active if keep_open else None
         plan = firewall_opening.plan(self.model, task.node, states, bool(switch(self.input("pcs"))), kept)
         plan["former_interfaces"] = firewall_opening.former_interfaces(active, plan["interfaces"], fact)
+        plan["ban_advice"] = ban_daemons.advice(states, self.model["addresses"].values()) if plan["services"] else []
         return {**plan, "firewalld_runs": states[_FIREWALLD] == "active"}
 
     def other_work(self) -> Iterator[str]:
@@ -112,8 +113,9 @@ class FirewallPlanner(RolePlanner):
         return self.task.module_or_refuse(f"cloudvip.ha.{module}", options, check_mode=True)
 
     def _read_state(self) -> tuple[dict[str, str], str]:
-        """Return the systemd states of the engines and firewalld, and the JSON of the `Opening` stored on the node."""
+        """Return the systemd states of the engines, firewalld and ban daemons, and the JSON of the stored `Opening`."""
         units = [*(engine.units[0] for engine in ENGINES.values() if engine.traffic), _FIREWALLD]
+        units += ban_daemons.EXEMPTIONS
         script = 'systemctl is-active "$@"; echo; test ! -e "$0" || cat "$0"'
         answer = self.task.command(["sh", "-c", script, self.internal("opening_path"), *units])
         states, _blank_line, stored = answer["stdout"].partition("\n\n")

@@ -25,6 +25,11 @@
     # If rules are still to be closed, the role runs again after the switch. Show the message then, with only the ports that stay open.
     - not __firewall_plan.closes_later
 
+- name: Show how to exempt the nodes from the ban daemons that run here
+  ansible.builtin.debug:
+    msg: "{{ __firewall_plan.ban_advice }}"
+  when: __firewall_plan.ban_advice | length > 0 and not __firewall_plan.closes_later
+
 - name: Install the firewall's packages, files and units, if the node has drifted
   ansible.builtin.include_tasks: converge.yml
   when: __firewall_plan.drift.found

@@ -160,14 +160,15 @@ UNITS = {
     "firewalld": ("firewalld.service", ""),
 }
 # A stub of systemctl. Each `is-active` prints the next two lines of the file `engines` as the engines' states, and then
-# the state of firewalld.
+# the states of the other units.
 SYSTEMCTL = """#!/bin/sh
 cd {root}
 case "$1" in
   show) cat units ;;
   is-active)
     head -n 2 engines; sed -i 1,2d engines
-    grep -A 1 firewalld units | grep -q =active && echo active || echo inactive
+    shift 3
+    for unit; do grep -A 1 $unit units | grep -q =active && echo active || echo inactive; done
     exit 3 ;;
   *) exit 1 ;;
 esac

@@ -156,6 +156,18 @@ def test_the_previous_engines_ports_close_only_after_that_engine_has_stopped(hos
     assert host.heard() == {PEER: {"protocol 112"}, STRANGER: set()}
 
 
+@pytest.mark.parametrize("host", ["iptables"], indirect=True)
+def test_the_role_says_how_to_exempt_the_nodes_from_a_ban_daemon_that_runs(host: Host) -> None:
+    host.unit("sshguard.service", "active")
+    host.unit("fail2ban.service", "inactive")
+
+    _changes, output = host.play("main")
+
+    assert "WHITELIST_FILE" in output
+    assert f"restart the unit: {ADDRESSES[NODE][0]} {ADDRESSES[PEER][0]}" in output
+    assert "fail2ban" not in output
+
+
 # This prefix of the systemctl stub reports cloudvip-ufw.service as active, and accepts all commands for it.
 UNIT_RUNS = """#!/bin/sh
 case "$*" in

@@ -7,6 +7,7 @@ import pytest
 import yaml
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory import role_inputs
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles.ban_daemons import EXEMPTIONS
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles.firewall import FirewallPlanner
 
 from tests.unit.plugins.properties.inventories import Nodes
@@ -84,7 +85,7 @@ def test_a_split_without_snat_and_filters_is_refused_only_with_firewalld(plan):
 
     def planned(state):
         inputs = {"firewall_provider": "none", "firewall_pcs": False}
-        states = {"stdout": f"active\ninactive\n{state}\n\n"}
+        states = {"stdout": f"active\ninactive\n{state}\n" + "inactive\n" * len(EXEMPTIONS) + "\n"}
         task = SimpleNamespace(
             node="n1", variable=inputs.get, variables={"ansible_facts": {}}, command=lambda _: states
         )
