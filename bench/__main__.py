@@ -21,6 +21,7 @@ from bench import (
     clusters,
     customers,
     decision,
+    explain,
     failover,
     idle,
     load,
@@ -46,6 +47,7 @@ class Part(enum.StrEnum):
     MOVES = "moves"
     ROUTERS = "routers"
     CUSTOMERS = "customers"
+    EXPLAIN = "explain"
     SERVICES = "services"
     IDLE = "idle"
     LOAD = "load"
@@ -72,6 +74,7 @@ class Results:
     moves: list[Measure] = field(default_factory=list)
     routers: list[Measure] = field(default_factory=list)
     customers: list[Measure] = field(default_factory=list)
+    explain: list[Measure] = field(default_factory=list)
     services: list[Measure] = field(default_factory=list)
     idle: list[Measure] = field(default_factory=list)
     load: list[Measure] = field(default_factory=list)
@@ -177,6 +180,8 @@ def main(
             results.routers = step("routers", lambda: routers.routers(runs))
         if only in (None, Part.CUSTOMERS):
             results.customers = step("customers", lambda: customers.customers(repetitions, runs))
+        if only in (None, Part.EXPLAIN):
+            results.explain = step("explain", lambda: explain.explain(runs))
         if only in (None, Part.SERVICES):
             results.services = step("misbehaving services", lambda: list(services.services(runs)))
         if only in (None, Part.IDLE):
@@ -202,7 +207,7 @@ def main(
     outages = failover.measures(results.failovers) if results.failovers else []
     others = [results.moves, results.routers, results.services, results.aws, results.plain, results.certainty]
     others += [results.provisioning, results.decision, results.idle, results.load, results.clusters]
-    others += [results.customers, results.vips]
+    others += [results.customers, results.explain, results.vips]
     found = [measure for part in (results.mover, outages, *others) for measure in part]
     data = report.to_json(found, results.curve, results.failovers, repetitions, results.versions)
     output.write_text(json.dumps(data, indent=2) + "\n", encoding="utf-8")

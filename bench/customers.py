@@ -35,7 +35,7 @@ _CLIENT, _SNAT_ADDRESS = IPv4Network(VENDOR)[20].packed, socket.inet_aton("10.0.
 _Frames = Sequence[tuple[socket.socket, bytes]]
 
 
-def _networks(count: int) -> list[dict[str, Any]]:
+def networks(count: int) -> list[dict[str, Any]]:
     """Return customers that share no rules: each has its own ports, and its own distance to its mapped addresses."""
     blocks = random.Random(0).sample(range(1 << 14), 1 << 14)
     return [
@@ -76,11 +76,11 @@ class _Router:
             link = ns.socket_in(machines.path(f"gateway{side}"), socket.AF_PACKET, socket.SOCK_RAW)
             stack.enter_context(link).bind(("router", 0))
             self._links.append(link)
-        networks = itertools.islice(itertools.cycle(_networks(busy)), _FLOWS)
-        self._hosts = [[IPv4Network(each[key])[10].packed for key in ("destination", "mapped_to")] for each in networks]
+        cycled = itertools.islice(itertools.cycle(networks(busy)), _FLOWS)
+        self._hosts = [[IPv4Network(each[key])[10].packed for key in ("destination", "mapped_to")] for each in cycled]
 
     def _configure(self, customers: int) -> None:
-        self._site.configure({1: _networks(customers)}, snat=True, isolated=True)
+        self._site.configure({1: networks(customers)}, snat=True, isolated=True)
 
     def packets(self) -> float:
         """Return the microseconds for a packet of an open connection, in both directions."""

@@ -1,80 +1,126 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Compare the CPU, memory, processes and journal lines of idle routers with those of release 0.7.0."""
+"""Compare the CPU, memory, processes and journal lines of idle routers with those of the previous release."""
 
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
-from bench.provisioning import earlier_release
+from bench.measures import turns
+from bench.provisioning import BASELINE, earlier_release
 from bench.rig import COMMAND, ROOT, host
 from bench.stats import Measure, Series, Unit
 
-_RELEASE = "514825ec"
-_BASELINE = "release 0.7.0"
 ENGINE_UNITS = ("corosync", "pacemaker", "keepalived")
 _NODES = ("vr1", "vr2", "vr3")
 # Seconds: each timer fires in this time. Before it, a node has to calm down after the playbook's run.
 _WATCHED, _SETTLING = "300", "90"
-# The most CPU time, as a share of that of release 0.7.0.
-_CPU_BUDGETS = {"standby": 0.5, "holder": 0.7}
+# The most CPU time, as a multiple of that of the previous release.
+_CPU_BUDGET = 1.1
+_DOCTORS = 10
 _PROCESSES, _LINES = 100, 200
+_BANS = """
+nft 'add table ip bans; add set ip bans attackers { type ipv4_addr; flags interval; }'
+nft 'add chain ip bans input { type filter hook input priority -10; }; add rule ip bans input ip saddr @attackers drop'
+systemd-run --unit bench-bans sh -c '
+    for n in $$(seq 9999); do nft add element ip bans attackers { 20.$$((n / 256)).$$((n % 256)).1 }; sleep 1; done'
+"""
 Usage = Mapping[str, Any]
 
 
-def _build(lab: tuple[str, ...], checkout: Path, engine: str) -> Callable[[], dict[str, Usage]]:
-    """Build three routers in a lab, and return a function that measures the holder and a standby."""
-    host(*lab, "down")
-    host(*lab, "up", "--topology", "customers", "--preinstalled")
-    play = ("ansible-playbook", "site.yml", "-i", "inventory/lab-customers", "-e", f"cloudvip_engine={engine}")
-    host(*lab, "run", "--", *play, cwd=checkout)
-    script = (Path(__file__).parent / "usage.py").read_text(encoding="utf-8")
-    holder = json.loads(host(*lab, "exec", _NODES[0], "--", COMMAND, "status", "--json"))["connections"]["holder"]
-    nodes = {"standby": next(node for node in _NODES if node != holder), "holder": holder}
+class _Routers:
+    """Three routers in a lab of their own. The constructor builds them. All methods raise BenchError."""
 
-    def watch(node: str) -> Usage:
-        return dict(json.loads(host(*lab, "exec", node, "--", "python3", "-IS", "-c", script, _SETTLING, _WATCHED)))
+    def __init__(self, lab: tuple[str, ...], checkout: Path, engine: str) -> None:
+        self._lab = lab
+        host(*lab, "down")
+        host(*lab, "up", "--topology", "customers", "--preinstalled")
+        play = ("ansible-playbook", "site.yml", "-i", "inventory/lab-customers", "-e", f"cloudvip_engine={engine}")
+        host(*lab, "run", "--", *play, cwd=checkout)
+        holder = json.loads(self._run(_NODES[0], COMMAND, "status", "--json"))["connections"]["holder"]
+        self._nodes = {"standby": next(node for node in _NODES if node != holder), "holder": holder}
 
-    def measure() -> dict[str, Usage]:
+    def watch(self) -> dict[str, Usage]:
+        """Return the usage of the holder and of a standby."""
         with ThreadPoolExecutor() as pool:
-            return dict(zip(nodes, pool.map(watch, nodes.values()), strict=True))
+            usages = pool.map(lambda node: self._python(node, "usage.py", _SETTLING, _WATCHED), self._nodes.values())
+            return dict(zip(self._nodes, usages, strict=True))
 
-    return measure
+    def doctor(self) -> float:
+        """Return the CPU time in ms of `cloudvip doctor` on a standby."""
+        return float(self._python(self._nodes["standby"], "timed.py", "-1", COMMAND, "doctor")["cpu"]) * 1000
+
+    def start_banning(self) -> None:
+        """Ban one more address each second, as a ban daemon does."""
+        for node in self._nodes.values():
+            self._run(node, "sh", "-ec", _BANS)
+
+    def _run(self, node: str, *argv: str) -> str:
+        return host(*self._lab, "exec", node, "--", *argv)
+
+    def _python(self, node: str, script: str, *arguments: str) -> Usage:
+        source = Path(__file__).with_name(script).read_text(encoding="utf-8")
+        return dict(json.loads(self._run(node, "python3", "-IS", "-c", source, *arguments)))
 
 
 def _total(usage: Usage, key: str, unit: Unit, of_engine: bool = False) -> Series:
     return Series((sum(value for name, value in usage[key].items() if (name in ENGINE_UNITS) == of_engine),), unit)
 
 
-def _measures(engine: str, role: str, ours: Usage, theirs: Usage) -> Iterator[Measure]:
-    title = f"idle {role}, {engine}"
+def _share(title: str, ours: Usage, theirs: Usage) -> Measure:
     cpu, cpu_before = (_total(usage, "percent", "%") for usage in (ours, theirs))
-    yield Measure(f"{title}: share of a core", _BASELINE, cpu, cpu_before, _CPU_BUDGETS[role])
-    yield Measure("  the same", "the engine", cpu, _total(ours, "percent", "%", of_engine=True), None)
+    return Measure(f"{title}: share of a core", BASELINE, cpu, cpu_before, _CPU_BUDGET)
+
+
+def _measures(title: str, is_standby: bool, ours: Usage, theirs: Usage) -> Iterator[Measure]:
+    share = _share(title, ours, theirs)
+    yield share
+    yield Measure("  the same", "the engine", share.ours, _total(ours, "percent", "%", of_engine=True), None)
     for unit in sorted(ours["percent"].keys() - set(ENGINE_UNITS)):
         before = theirs["percent"].get(unit)
         now = Series((ours["percent"][unit],), "%")
-        yield Measure(f"  {unit}", _BASELINE, now, Series((before,), "%") if before else None, None)
+        yield Measure(f"  {unit}", BASELINE, now, Series((before,), "%") if before else None, None)
     memory, of_engine = (_total(ours, "megabytes", "MB", each) for each in (False, True))
     yield Measure(f"{title}: memory", "the engine", memory, of_engine, None)
     counts: tuple[tuple[str, Unit, int], ...] = (("processes", "/min", _PROCESSES), ("lines", "/h", _LINES))
     for key, per, budget in counts:
         count, count_before = (Series((usage[key],), per) for usage in (ours, theirs))
         name = f"{title}: {'journal lines' if key == 'lines' else key}"
-        yield Measure(name, "", count, None, budget if role == "standby" else None)
-        yield Measure("  the same", _BASELINE, count, count_before, None)
+        yield Measure(name, "", count, None, budget if is_standby else None)
+        yield Measure("  the same", BASELINE, count, count_before, None)
+
+
+def _doctors(title: str, now: _Routers, before: _Routers) -> Measure:
+    ours: list[float] = []
+    theirs: list[float] = []
+    turns(_DOCTORS, lambda: ours.append(now.doctor()), lambda: theirs.append(before.doctor()))
+    series = Series(tuple(ours), "ms"), Series(tuple(theirs), "ms")
+    return Measure(f"CPU of doctor, {title}", BASELINE, *series, _CPU_BUDGET)
+
+
+def _compare(engine: str, now: _Routers, before: _Routers, pool: ThreadPoolExecutor) -> Iterator[Measure]:
+    ours, theirs = pool.map(_Routers.watch, (now, before))
+    for role in ours:
+        yield from _measures(f"idle {role}, {engine}", role == "standby", ours[role], theirs[role])
+    yield _doctors(engine, now, before)
+
+    now.start_banning()
+    before.start_banning()
+    ours, theirs = pool.map(_Routers.watch, (now, before))
+    for role in ours:
+        yield _share(f"{role} with a ban a second, {engine}", ours[role], theirs[role])
+    yield _doctors(f"a ban a second, {engine}", now, before)
 
 
 def idle(engine: str) -> list[Measure]:
     """Build routers with both versions, and watch them at the same time. Raises BenchError."""
-    labs = {("lab", "--name", "now"): ROOT, ("lab",): earlier_release(_RELEASE)}
+    labs = {("lab", "--name", "now"): ROOT, ("lab",): earlier_release()}
     try:
         with ThreadPoolExecutor() as pool:
-            watches = list(pool.map(lambda lab: _build(lab, labs[lab], engine), labs))
-            ours, theirs = pool.map(lambda measure: measure(), watches)
+            now, before = pool.map(lambda lab: _Routers(lab, labs[lab], engine), labs)
+            return list(_compare(engine, now, before, pool))
     finally:
         host("lab", "--name", "now", "down")
-    return [measure for role in ours for measure in _measures(engine, role, ours[role], theirs[role])]
