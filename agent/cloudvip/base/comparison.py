@@ -207,8 +207,11 @@ def _is_newer(peer: Fitness, holder: Fitness) -> bool:
 
 
 def _is_return(situation: Situation, peer: Fitness) -> bool:
-    """Return whether the peer has just given this holder a try, which has cost the clients something that they had."""
-    return peer.has_just_left and bool(shortfall(situation.holder, peer))
+    """Return whether the peer has just given this holder a try, which has cost the clients something that they had.
+
+    A peer whose defect has ended meanwhile may serve more than they had, so the usual limits apply to it.
+    """
+    return peer.has_just_left and bool(peer.defects) and bool(shortfall(situation.holder, peer))
 
 
 def _is_voluntary(situation: Situation, peer: Fitness) -> bool:
