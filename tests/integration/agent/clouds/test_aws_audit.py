@@ -148,7 +148,7 @@ def test_an_enabled_source_destination_check_makes_only_the_routed_vip_unserved(
         account.now.objects[N2]["SourceDestCheck"] = is_on
         account.ec2.history.keep()
         doctor.doctor(pair.n2)
-        return probe(pair.n2, pair.n2.config()).unserved
+        return {loss.address for loss in probe(pair.n2, pair.n2.config()).partial_losses}
 
     assert [examined(False), examined(True), examined(False)] == [set(), {ROUTED}, set()]
 
