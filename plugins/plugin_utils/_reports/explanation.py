@@ -84,8 +84,15 @@ def _ways(cluster: Asked, node: str) -> Iterator[_Way]:
         inside = [Stage(each["step"], each["text"]) for each in path["steps"]]
         on_node = [] if path["passes"] else [Stage("", path["cause"], path["passes"], path["remedy"])]
         faults = [*_refusals(before), *on_node, *_refusals(after)]
-        steps = [*before, *inside, *after]
+        steps = list(_until_refusal([*before, *inside, *after]))
         yield _Way(node, path["connection"], path["is_standby"], path["is_declared"], steps, next(iter(faults), None))
+
+
+def _until_refusal(steps: Sequence[Stage]) -> Iterator[Stage]:
+    for step in steps:
+        yield step
+        if step.passes is False:
+            return
 
 
 def _refusals(steps: Sequence[Stage]) -> list[Stage]:

@@ -89,7 +89,7 @@ class Passage:
 
     def _route(self, links: Sequence[Link], address: str, direction: str) -> Stage:
         """Judge the route that takes the packets for an address to the node."""
-        what = address if direction == INGRESS else f"the answer to {address}"
+        what = address if direction == INGRESS else f"the answer for {address}"
         vip = links[0].vips[0]["name"] if links[0].vips else "the routers"
         routes = [each for link in links for each in link.routes if between([each]) & between([address])]
         for route in routes:

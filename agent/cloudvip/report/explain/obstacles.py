@@ -14,6 +14,10 @@ from cloudvip.report.explain.question import Inquiry
 from cloudvip.report.explain.tracing import Traced
 
 _RUN = "and run playbooks/vips.yml"
+_WITHOUT_ISOLATION = (
+    "that is usually intended. Without `isolated`, all customers of a VIP reach all others as far as their filters "
+    f"allow. If you want that, remove it from one VIP, {_RUN}"
+)
 # The key that names the other end in an entry of each filter.
 _PEER_KEYS = {"outbound": "to", "inbound": "from"}
 
@@ -59,9 +63,7 @@ def obstacle_of(question: Inquiry, traced: Traced, routing: Routing, interfaces:
             text = (
                 f"{' and '.join(dict.fromkeys(map(str, pods)))}: `isolated` lets no connection pass between customers"
             )
-            return Blocker(
-                "isolation", text, f"if they are to reach each other, remove `isolated` from one VIP, {_RUN}"
-            )
+            return Blocker("isolation", text, _WITHOUT_ISOLATION)
         return _of_router(question, leg, leg.dropped_by)
     if leg.doubt:
         return Blocker("firewall", f"{leg.dropped_by} may drop it, but {leg.doubt}", "try it as a client", False)

@@ -52,7 +52,7 @@ n1:
   cloud rules  eth1 admits TCP 8443 from {CLIENT}/32
   firewall     no rule drops it
   cloud rules  eth0 admits TCP 8443 to {SERVER}/32
-  cloud route  {CUSTOMER} takes the answer to {CLIENT} to transit
+  cloud route  {CUSTOMER} takes the answer for {CLIENT} to transit
 n2, as if it held the VIPs: the same as n1
 
 Now, through n1: {PASSES}
@@ -91,6 +91,7 @@ def test_a_security_list_that_refuses_it_is_named_and_the_advice_opens_it(cloud,
     text, passes = report(cloud)
 
     assert (f"with the security list 'subnet{side}'" in text, passes) == (True, False)
+    assert "is refused by" in text.partition("\n\n")[0].splitlines()[-1]
     cloud.follow(text.partition("-> ")[2].splitlines()[0])
     assert report(cloud)[1]
 
@@ -117,7 +118,7 @@ def test_what_cannot_be_seen_is_listed_and_is_no_failure():
     text, passes = report(cloud)
 
     assert passes
-    assert f"Not seen: whether a route of yours takes the answer to {CLIENT} to transit" in text
+    assert f"Not seen: whether a route of yours takes the answer for {CLIENT} to transit" in text
     assert "Not seen: whether eth1 refuses TCP 8443" in text
     assert "Not seen: the cloud's routes and rules: no key." in report(cloud, security={}, unexamined="no key.")[0]
 
