@@ -70,7 +70,7 @@ _LEFT_OUT = ("counter", "last", "flow_offload")
 # Most expressions of a large table are repeated, so this many are remembered, decoded and encoded.
 _REMEMBERED = 256
 # The kernel may keep its processor for a whole transaction. That of a large table would delay the cluster's heartbeats.
-_PER_TRANSACTION = 100
+_PER_TRANSACTION = 250
 TRACING = "cloudvip_trace"
 
 
