@@ -121,7 +121,9 @@ def read(families: Sequence[int]) -> Network:
     numbers = {link.number for link in links} | {_LOOPBACK}
     addresses = []
     for family in families:
-        for body in messages.dump(ROUTE, _GET_ADDRESS, _ADDRESS.pack(family, 0, 0, 0, 0)):
+        listed = list(messages.dump(ROUTE, _GET_ADDRESS, _ADDRESS.pack(family, 0, 0, 0, 0)))
+        # The kernel puts a new IPv6 address first, and `redirect` and `masquerade` choose by that order.
+        for body in reversed(listed) if family == socket.AF_INET6 else listed:
             found, length, _flags, scope, number = _ADDRESS.unpack_from(body)
             if number in numbers and found == family:
                 kept = only(body[_ADDRESS.size :], (_PEER, _LOCAL, _BROADCAST))

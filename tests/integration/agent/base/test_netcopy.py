@@ -90,6 +90,8 @@ def add_drawn_rules(host, seed):
     rules = [f"{random.choice(['input', 'forward', 'output'])} {each}" for each in random.sample(NFT_FILTERS, 3)]
     # The kernel has no way to ask for the interface of arrival in the hook `output`.
     rules = [each.replace("output fib", "raw fib") for each in rules + random.sample(NFT_OTHERS, random.randint(0, 2))]
+    # Nor for the route's MTU in the hook `input`.
+    rules = [each.replace("input tcp flags", "forward tcp flags") for each in rules]
     host.run("nft", "-f", "-", stdin="\n".join([TABLE, *(f"add rule inet more {each}" for each in rules), ""]))
     program = random.choice(["/usr/sbin/iptables-nft", "/usr/sbin/iptables-legacy"])
     commands = [
@@ -171,6 +173,16 @@ def test_the_rule_that_drops_a_connection_is_named_in_its_programs_words(node, c
 
     assert not fate.passes
     assert str(fate.last.dropped_by).startswith(named or "None")
+
+
+def test_a_redirect_leads_to_the_same_ipv6_address_as_on_the_node(node):
+    redirect = "chain arriving { type nat hook prerouting priority -100; tcp dport 8443 redirect to 443; }"
+    load(node, f"ip6 daddr {ADDRESSES[NODE][1]} accept", more=redirect)
+    probe = Probe(STRANGER, NODE, "tcp", 8443, 6)
+
+    fate = fate_of(node, Connection(ADDRESSES[STRANGER][1], ADDRESSES[NODE][1], "tcp", 8443))
+
+    assert fate.passes == bool(passing(node, [probe]))
 
 
 @pytest.mark.parametrize(
