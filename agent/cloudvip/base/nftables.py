@@ -2,6 +2,7 @@
 """A ctypes binding of libnftables. firewalld installs the library, but not the `nft` command."""
 
 import ctypes
+import re
 import socket
 import struct
 import sys
@@ -14,9 +15,12 @@ from cloudvip.base.process import ProcessError
 # Output flags. TERSE omits the elements of named sets, and STATELESS the values of counters.
 STATELESS = 1 << 2
 HANDLES = 1 << 3
-JSON, TERSE = 1 << 4, 1 << 11
+JSON = 1 << 4
+TERSE = 1 << 11
 # From the kernel's nf_tables.h: the request for the ruleset's generation, its answer, and the attribute of the number.
-_GET_GENERATION, _NEW_GENERATION, _GENERATION_ID = 0xA10, 0xA0F, 1
+_GET_GENERATION = 0xA10
+_NEW_GENERATION = 0xA0F
+_GENERATION_ID = 1
 _LISTER = """
 import ctypes, sys
 library = ctypes.CDLL("libnftables.so.1")
@@ -73,6 +77,12 @@ def list_foreign_table(table: str) -> str:
     """
     argv = [sys.executable, "-IS", "-c", _LISTER, str(HANDLES | STATELESS | TERSE)]
     return process.run(argv, f"list table {table}".encode("utf-8", "surrogateescape")).decode("utf-8", "replace")
+
+
+def listed_rule(listing: str, handle: int) -> str:
+    """Return a rule of the result of list_foreign_table(), or an empty text."""
+    found = re.search(rf"(?m)^\t\t(.*) # handle {handle}$", listing)
+    return found[1] if found else ""
 
 
 def generation() -> Optional[int]:

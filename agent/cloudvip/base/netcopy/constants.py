@@ -38,13 +38,14 @@ def constants_of(snapshot: Snapshot) -> Constants:
     found = set(_of_text(" ".join(snapshot.legacy.values())))
     found.update(key for each in snapshot.ipsets for key in each.named())
     for table in snapshot.foreign_tables:
-        found.update(value for rule in table.rules for value in _of_rule(rule.expressions))
-        found.update(value for each in table.sets for value in _of_set(each))
+        found.update(value for rule in table.rules for value in of_rule(rule.expressions))
+        found.update(value for each in table.sets for value in of_set(each))
     addresses = sorted(each for each in found if len(each) in (4, 16))
     return Constants(addresses, sorted(as_number(each) for each in found if len(each) == 2 and any(each)))
 
 
-def _of_rule(expressions: Sequence[Expression]) -> Iterator[bytes]:
+def of_rule(expressions: Sequence[Expression]) -> Iterator[bytes]:
+    """Yield the packed addresses and ports that a rule names, except for those in its sets."""
     load = Expression("", b"")
     for expression in expressions:
         found = values(expression.data)
@@ -73,7 +74,8 @@ def _compared(load: Expression, value: bytes) -> Iterator[bytes]:
         yield from (value[:2], value[2:4])
 
 
-def _of_set(nft_set: NftSet) -> Iterator[bytes]:
+def of_set(nft_set: NftSet) -> Iterator[bytes]:
+    """Yield the packed addresses and ports in a set."""
     # The type of a concatenation has six bits for each field, and each field is padded to four bytes.
     kinds = [kind for shift in (24, 18, 12, 6, 0) for kind in [nft_set.key_type >> shift & 0x3F] if kind]
     for key in nft_set.named():

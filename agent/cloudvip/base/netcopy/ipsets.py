@@ -67,6 +67,9 @@ class IpSet(NamedTuple):
         found = _elements(self.key, SMALL)
         return self._replace(elements=found) if len(found) <= SMALL else self._replace(examples=found[:EXAMPLES])
 
+    def with_only(self, address: bytes) -> "IpSet":
+        return self._replace(elements=[_address(address)])
+
     def members(self, addresses: Collection[bytes]) -> Dict[bytes, bytes]:
         asked = [each for each in addresses if len(each) == self.address_length]
         errors, _answers = messages.send(NETFILTER, [(_TEST, 0, self.key + _data(_address(each))) for each in asked])

@@ -10,7 +10,7 @@ import itertools
 import socket
 import struct
 import time
-from typing import Dict, Iterator, List, Mapping, NamedTuple, Sequence, Tuple
+from typing import Dict, Iterable, Iterator, List, Mapping, NamedTuple, Sequence, Tuple
 
 from cloudvip.base.netcopy import messages
 from cloudvip.base.netcopy.messages import APPEND, CREATE, ROUTE, CopyError, Request, attribute, only, values
@@ -36,6 +36,7 @@ _MASTER = 10
 _LINK_INFO = 18
 _GROUP = 27
 _LOOPBACK = 1
+_USUAL_MTU = 1500
 # struct ifaddrmsg: the family, the prefix length, the flags, the scope and the interface.
 _ADDRESS = struct.Struct("=BBBBI")
 _PEER = 1
@@ -43,7 +44,6 @@ _LOCAL = 2
 _BROADCAST = 4
 _ADDRESS_FLAGS = 8
 _NO_DUPLICATE_CHECK = 0x2
-_TENTATIVE = 0x40
 _NO_PREFIX_ROUTE = 0x200
 # struct rtmsg: the family, the prefix length, the table, the protocol, the scope, the type and the flags.
 _ROUTE = struct.Struct("=BBxxBBBBI")
@@ -54,11 +54,17 @@ _GATEWAY = 5
 _PREFERRED_SOURCE = 7
 # With the metric, the MTU, several next hops, the table, and a next hop of the other family.
 _OF_ROUTE = (_DESTINATION, _SOURCE, _OUTGOING, _GATEWAY, 6, _PREFERRED_SOURCE, 8, 9, 15, 18)
+_MAIN_TABLE = 254
 _LOCAL_TABLE = 255
 _BY_KERNEL = 2
+_BY_HAND = 4
+_UNICAST = 1
+_REPLACE = 0x100
 _ON_LINK = 0x4
 _CACHED = 0x200
 _MOST_ROUTES = 100000
+_WAIT_SECONDS = 0.001
+_MOST_WAITS = 10000
 # The settings of each interface that decide about a packet.
 _SETTINGS = ("forwarding", "rp_filter", "accept_local", "route_localnet", "src_valid_mark")
 _IPV6_FORWARDING = "ipv6/conf/all/forwarding"
@@ -94,6 +100,23 @@ class Network(NamedTuple):
             kept.append(_address(family_of(address), 8 * len(packed(address)), 0, numbers.get(name, _LOOPBACK), local))
         return self._replace(addresses=kept)
 
+    def with_links(self, names: Iterable[str]) -> "Network":
+        """Return the network with these interfaces too, if it lacks them."""
+        missing = sorted(set(names) - {link.name for link in self.links})
+        first_free = max((link.number for link in self.links), default=_LOOPBACK) + 1
+        added = [
+            Device(number, name, _made_up_mac(number), _USUAL_MTU, bytes(4))
+            for number, name in enumerate(missing, first_free)
+        ]
+        return self._replace(links=[*self.links, *added])
+
+    def without_routing(self) -> "Network":
+        """Return a network that forwards all packets, but only to the addresses that route_through() has got."""
+        forwarding = dict.fromkeys(("ipv4/conf/all/forwarding", _IPV6_FORWARDING), "1")
+        unchecked = {f"ipv4/conf/{name}/rp_filter": "0" for name in ("all", *(link.name for link in self.links))}
+        # A new namespace inherits these settings, and only a change of `all` reaches the interfaces.
+        return self._replace(routes=[], rules=[], settings={"ipv4/ip_forward": "0", **forwarding, **unchecked})
+
     def without_source_check(self) -> "Network":
         return self._replace(settings={path: "0" if "rp_filter" in path else on for path, on in self.settings.items()})
 
@@ -105,6 +128,11 @@ class Network(NamedTuple):
     def own_addresses(self) -> List[str]:
         found = [(body[0], values(body[_ADDRESS.size :])) for body in self.addresses]
         return [socket.inet_ntop(family, each.get(_LOCAL) or each[_PEER]) for family, each in found]
+
+    @property
+    def subnets(self) -> List[str]:
+        """Its addresses, each with the length of its prefix."""
+        return [f"{address}/{body[1]}" for address, body in zip(self.own_addresses, self.addresses)]
 
 
 class Route(NamedTuple):
@@ -150,12 +178,20 @@ def make(network: Network, families: Sequence[int]) -> None:
 
     # The loopback interface has some of these already, and a route may lead through an interface that is not copied.
     messages.send(ROUTE, [(_NEW_ADDRESS, CREATE, body) for body in network.addresses])
-    while socket.AF_INET6 in families and _has_tentative_address():
-        time.sleep(0.001)
+    if socket.AF_INET6 in families:
+        _await_ipv6_addresses()
     messages.send(ROUTE, [(_NEW_ROUTE, CREATE | APPEND, body) for body in network.routes])
-    # A namespace begins with up to three rules of each family.
-    messages.send(ROUTE, [(_DELETE_RULE, 0, _header(family)) for family in families] * 3)
-    messages.create(ROUTE, [(_NEW_RULE, CREATE, body) for body in network.rules], "the routing rules")
+    if network.rules:
+        # A namespace begins with up to three rules of each family.
+        messages.send(ROUTE, [(_DELETE_RULE, 0, _header(family)) for family in families] * 3)
+        messages.create(ROUTE, [(_NEW_RULE, CREATE, body) for body in network.rules], "the routing rules")
+
+
+def route_through(address: str, link: Device) -> None:
+    """Make an interface of the copy the way to an address. Raises CopyError and OSError."""
+    header = _ROUTE.pack(family_of(address), 8 * len(packed(address)), _MAIN_TABLE, _BY_HAND, 0, _UNICAST, 0)
+    body = header + attribute(_DESTINATION, packed(address)) + attribute(_OUTGOING, struct.pack("=I", link.number))
+    messages.create(ROUTE, [(_NEW_ROUTE, CREATE | _REPLACE, body)], "a route")
 
 
 def look_up(network: Network, destination: str, source: str = "") -> Route:
@@ -195,9 +231,13 @@ def _links() -> Iterator[Device]:
         if flags & _UP and number != _LOOPBACK and _MASTER not in found:
             mac = found.get(_MAC, b"")
             # A tunnel has no such address.
-            mac = mac if len(mac) == 6 and any(mac) else struct.pack("!HI", 0x200, number)
+            mac = mac if len(mac) == 6 and any(mac) else _made_up_mac(number)
             mtu = min(struct.unpack("=I", found[_MTU])[0], 0xFFFF)
             yield Device(number, messages.as_name(found[_NAME]), mac, mtu, found[_GROUP])
+
+
+def _made_up_mac(number: int) -> bytes:
+    return struct.pack("!HI", 0x200, number)
 
 
 def _pair(link: Device, far_number: int) -> List[Request]:
@@ -218,10 +258,17 @@ def _address(family: int, length: int, scope: int, number: int, attributes: byte
     return _ADDRESS.pack(family, length, 0, scope, number) + attributes + flags
 
 
-def _has_tentative_address() -> bool:
-    """Return whether the kernel has yet to activate an IPv6 address that we have added."""
+def _await_ipv6_addresses() -> None:
+    """Wait until the IPv6 addresses that we have added have their local routes, which come a moment later."""
     listed = messages.dump(ROUTE, _GET_ADDRESS, _ADDRESS.pack(socket.AF_INET6, 0, 0, 0, 0))
-    return any(body[2] & _TENTATIVE and body[2] & _NO_DUPLICATE_CHECK for body in listed)
+    ours = (values(body[_ADDRESS.size :]) for body in listed if body[2] & _NO_DUPLICATE_CHECK)
+    added = {each.get(_LOCAL) or each[_PEER] for each in ours}
+    for _attempt in range(_MOST_WAITS):
+        routes = messages.dump(ROUTE, _GET_ROUTE, _header(socket.AF_INET6))
+        if added <= {values(body[_ROUTE.size :]).get(_DESTINATION) for body in routes}:
+            return
+        time.sleep(_WAIT_SECONDS)
+    raise CopyError("the kernel does not activate the IPv6 addresses of the copy")
 
 
 def _routes(family: int) -> List[bytes]:

@@ -38,6 +38,7 @@ _NUMBER = 10
 _OF_SET = (*range(1, 10), 11, 12, 13, 15, 17, 18)
 _ANONYMOUS = 0x1
 _INTERVALS = 0x4
+_MAPS = 0x8 | 0x40
 _DYNAMIC = 0x20
 _ELEMENTS = 3
 _KEY = 1
@@ -75,13 +76,24 @@ class NftSet(NamedTuple):
     examples: Sequence[bytes] = ()
 
     @property
+    def name(self) -> bytes:
+        """The name by which rules refer to it."""
+        return values(self.definition)[_NAME]
+
+    @property
     def anonymous_name(self) -> bytes:
-        """The name by which its rule refers to it, if it is a part of that rule. Otherwise it is empty."""
-        return values(self.definition)[_NAME] if self.flags & _ANONYMOUS else b""
+        """Its name, if it is a part of a rule. Otherwise it is empty."""
+        return self.name if self.flags & _ANONYMOUS else b""
 
     @property
     def key_type(self) -> int:
         return as_number(values(self.definition)[_KEY_TYPE])
+
+    @property
+    def targets(self) -> List[str]:
+        """The chains that the verdicts of a map name."""
+        elements = self.elements if self.elements and self.flags & _MAPS else ()
+        return list(filter(None, (decode_verdict(values(each).get(_DATA, b""))[1] for each in elements)))
 
     def with_small_content(self) -> "NftSet":
         """Return a set of addresses with its elements, unless it is large. Raises OSError."""
@@ -89,6 +101,10 @@ class NftSet(NamedTuple):
             return self
         found = _elements(self.key, SMALL)
         return self._replace(elements=found) if len(found) <= SMALL else self._replace(examples=found[:EXAMPLES])
+
+    def with_only(self, address: bytes) -> "NftSet":
+        """Return a set of addresses with this one element. A map stays as it is."""
+        return self if self.flags & _MAPS else self._replace(elements=list(self._single(address, b"")))
 
     def members(self, addresses: Collection[bytes]) -> Dict[bytes, bytes]:
         """Return those of the addresses that the set contains, each with its value in a map. Raises OSError."""
@@ -141,6 +157,12 @@ def read_nftables(family: int, table: str) -> List[NftSet]:
                 raise CopyError(f"the set {as_name(fields[_NAME])} of table {table} has more than {_MOST:,} elements")
         found.append(NftSet(key, only(body[4:], _OF_SET), flags, length, elements))
     return found
+
+
+def decode_verdict(data: bytes) -> Tuple[Optional[int], str]:
+    """Return the code and the chain of a verdict. The code is None if the data are a plain value."""
+    found = values(values(data).get(2, b""))
+    return (as_number(found[1]), as_name(found.get(2, b""))) if found else (None, "")
 
 
 def _elements(key: bytes, most: int) -> List[bytes]:

@@ -8,7 +8,7 @@ import errno
 import functools
 import socket
 import struct
-from typing import Container, Dict, Iterator, List, NamedTuple, Sequence, Tuple
+from typing import Container, Dict, Iterator, List, NamedTuple, Optional, Sequence, Tuple
 
 from cloudvip.base.netcopy import messages, sets
 from cloudvip.base.netcopy.messages import (
@@ -60,7 +60,12 @@ _COMMENT = 7
 _OF_OBJECT = (1, 2, 3, 4)
 _PREROUTING = 0
 _OUTPUT = 3
+_FILTER_HOOKS = {1: "input", 2: "forward", _OUTPUT: "output"}
 _NAME_LENGTH = 16
+# The codes of some verdicts.
+ACCEPT = 1
+JUMP = -3 & 0xFFFFFFFF
+RETURN = -5 & 0xFFFFFFFF
 # The kernel lists these attributes of an expression even if they are 0, and then may refuse them: a timeout, and flags.
 _REFUSED_ZEROS = {"dynset": 6, "exthdr": 5}
 # The expressions that may use a set, and their attribute for its name.
@@ -96,6 +101,14 @@ class Chain(NamedTuple):
 
     name: str
     hook: bytes
+
+    @property
+    def filters(self) -> str:
+        """The hook at which it filters, if that is input, forward or output. Otherwise it is empty."""
+        found = values(self.hook)
+        if _HOOK not in found or as_name(found[_CHAIN_TYPE]) != "filter":
+            return ""
+        return _FILTER_HOOKS.get(as_number(values(found[_HOOK])[_HOOK_NUMBER]), "")
 
 
 class Table(NamedTuple):
@@ -195,13 +208,26 @@ def _parts(table: Table, members: Members, interfaces: Container[str]) -> Iterat
     # After each transaction, the kernel validates all that the base chains lead to, so their rules come last.
     bases = {chain.name for chain in table.chains if chain.hook}
     for rule in sorted(table.rules, key=lambda rule: rule.chain in bases):
-        of_sets = [request for name in _set_names(rule) for request in anonymous.pop(name, ())]
+        of_sets = [request for name in set_names(rule) for request in anonymous.pop(name, ())]
         yield [*of_sets, (_NEW_RULE, CREATE | APPEND, scope + _encode(rule))]
 
 
-def _set_names(rule: NftRule) -> List[bytes]:
+def set_names(rule: NftRule) -> List[bytes]:
+    """Return the names of the sets that a rule uses."""
     users = (each for each in rule.expressions if each.name in _SET_ATTRIBUTES)
     return [values(each.data).get(_SET_ATTRIBUTES[each.name], b"") for each in users]
+
+
+def verdict_of(rule: NftRule) -> Tuple[Optional[int], str]:
+    """Return the code and the chain of the verdict with which a rule ends. The code is None if it has none."""
+    last = rule.expressions[-1:]
+    return sets.decode_verdict(values(last[0].data)[2]) if last and last[0].name == "immediate" else (None, "")
+
+
+def accepting(chain: str) -> NftRule:
+    """Return a rule that accepts every packet."""
+    verdict = attribute(NESTED | 2, attribute(NESTED | 2, messages.number(1, ACCEPT)))
+    return NftRule(chain, 0, [Expression("immediate", messages.number(1, 0) + verdict)])
 
 
 def tracing() -> Table:

@@ -2,24 +2,26 @@
 """Name the rule of the copy that has decided about a packet, from the kernel's trace."""
 
 import contextlib
-import re
 import socket
-from typing import Dict, Iterable, List, NamedTuple, Optional, Sequence, Tuple
+from typing import Dict, FrozenSet, Iterable, List, NamedTuple, Optional, Sequence, Set, Tuple
 
 from cloudvip.base import process
 from cloudvip.base.netcopy import legacy, messages, tables
 from cloudvip.base.netcopy.fates import FirewallRule, Leg
-from cloudvip.base.netcopy.messages import NETFILTER, as_name, as_number, values
+from cloudvip.base.netcopy.messages import NETFILTER, CopyError, as_name, as_number, values
 from cloudvip.base.netcopy.tables import Expression, NftRule, Table
-from cloudvip.base.nftables import list_foreign_table
+from cloudvip.base.nftables import list_foreign_table, listed_rule
 
 _TRACE_GROUP = 1 << 8
 _TABLE = 1
 _CHAIN = 2
 _HANDLE = 3
 _VERDICT = 5
+_PACKET = 6
+_NETWORK_HEADER = 8
 _POLICY = 16
 _DROP, _ACCEPT, _STOLEN, _QUEUE = range(4)
+_RETURN, _GOTO, _JUMP = range(0xFB, 0xFE)
 # What the copy lacks, by the expressions and the extensions of iptables that ask for it.
 _MISSING = {
     **dict.fromkeys(("socket", "tproxy", "TPROXY"), "the node's sockets"),
@@ -46,6 +48,25 @@ class _Event(NamedTuple):
     handle: int
     verdict: int
     target: str
+
+
+class Step(NamedTuple):
+    """A rule, by its chain and its index there. The chain's length stands for its end."""
+
+    chain: str
+    position: int
+
+
+class Decision(NamedTuple):
+    """What a base chain has done with a packet.
+
+    path: the jumps that have led to the deciding rule, and that rule. If the policy has decided, it leads to the place
+    at which the packet has left the chains. matched: the rules that have matched it, and have let it go on.
+    """
+
+    passes: bool
+    path: Tuple[Step, ...]
+    matched: FrozenSet[Step] = frozenset()
 
 
 class Tracer:
@@ -76,8 +97,7 @@ class Tracer:
         received = messages.pending(self._channel) if self._channel else []
         if leg.arrival and not names_accepts:
             return leg
-        events = [_event(body) for data in received for _kind, _index, body in messages.split(data)]
-        events = [each for each in events if (each.family, each.table) in self._tables]
+        events = self._events(received)
         if names_accepts:
             ends = (end for end, each in enumerate(events, 1) if each.verdict == _ACCEPT and each.handle)
             leg = leg._replace(accepted_by=tuple(self._rule(events[:end]) for end in ends))
@@ -91,6 +111,35 @@ class Tracer:
         dropped_by, extensions = counters.last_drop() if counters else (None, ())
         return leg._replace(dropped_by=dropped_by, doubt=_doubt(extensions))
 
+    def decision(self) -> Decision:
+        """Return the decision about the latest packet, in a copy with one base chain. Raises CopyError."""
+        calls: List[Tuple[Step, int]] = []
+        matched: Set[Step] = set()
+        path: Tuple[Step, ...] = ()
+        for event in self._events(messages.pending(self._channel) if self._channel else []):
+            step = Step(event.chain, self._position(event) if event.handle else len(self._rules_of(event)))
+            way = (*(call for call, _verdict in calls), step)
+            if event.verdict <= _QUEUE:
+                return Decision(event.verdict == _ACCEPT, way if event.handle else path or way, frozenset(matched))
+            if event.verdict in (_JUMP, _GOTO):
+                calls.append((step, event.verdict))
+                matched.add(step)
+            elif event.verdict == _RETURN or not event.handle:
+                path = way
+                # The packet goes on behind the latest jump. A goto does not return.
+                jumps = [depth for depth, (_call, verdict) in enumerate(calls) if verdict == _JUMP]
+                del calls[max(jumps, default=0) :]
+            else:
+                matched.add(step)
+        raise CopyError("a packet has not reached the firewall's rules")
+
+    def _events(self, received: Iterable[bytes]) -> List[_Event]:
+        bodies = [(body[0], values(body[4:])) for data in received for _kind, _index, body in messages.split(data)]
+        # The copy's interfaces announce themselves to IPv6's multicast groups, at any time.
+        stray = {found[_PACKET] for _family, found in bodies if _is_multicast(found.get(_NETWORK_HEADER, b""))}
+        events = (_event(family, found) for family, found in bodies if found[_PACKET] not in stray)
+        return [each for each in events if (each.family, each.table) in self._tables]
+
     def _drop(self, events: Tuple[_Event, ...]) -> Tuple[FirewallRule, str]:
         if events not in self._drops:
             last = events[-1]
@@ -101,7 +150,7 @@ class Tracer:
                 in_chain = self._rules_of(last._replace(chain=chain))
                 has_ended_here = chain == last.chain and last.handle
                 passed += in_chain[: rule.position + 1] if has_ended_here else in_chain
-            self._drops[events] = rule, _doubt(_kind(each) for one in passed for each in one.expressions)
+            self._drops[events] = rule, doubt_of(passed)
         return self._drops[events]
 
     def _rule(self, events: Sequence[_Event]) -> FirewallRule:
@@ -141,8 +190,7 @@ class Tracer:
                 lines = listed.decode("utf-8", "replace").splitlines()
                 rules = [line.split(" ", 2)[2] for line in lines if line.startswith("-A ")]
                 return program, rules[position] if event.handle else ""
-        found = re.search(rf"(?m)^\t\t(.*) # handle {event.handle}$", self._listing(table)) if event.handle else None
-        return "nft", found[1] if found else number
+        return "nft", (listed_rule(self._listing(table), event.handle) if event.handle else "") or number
 
     def _listing(self, table: Table) -> str:
         """Return a table in the words of nft, or an empty text if that cannot list it."""
@@ -160,13 +208,16 @@ class Tracer:
         return self._rules[key]
 
 
-def _event(body: bytes) -> _Event:
-    found = values(body[4:])
+def _is_multicast(header: bytes) -> bool:
+    return len(header) >= 40 and header[0] >> 4 == 6 and header[24] == 0xFF
+
+
+def _event(family: int, found: Dict[int, bytes]) -> _Event:
     verdict = values(found.get(_VERDICT, b""))
     # The upper bytes of a drop or a queue have its reason or number. A jump and the like are negative.
     code = as_number(found.get(_POLICY) or verdict[1]) & 0xFF
     handle = as_number(found.get(_HANDLE, b""))
-    return _Event(body[0], as_name(found[_TABLE]), as_name(found[_CHAIN]), handle, code, as_name(verdict.get(2, b"")))
+    return _Event(family, as_name(found[_TABLE]), as_name(found[_CHAIN]), handle, code, as_name(verdict.get(2, b"")))
 
 
 def _kind(expression: Expression) -> str:
@@ -177,6 +228,11 @@ def _kind(expression: Expression) -> str:
         # The source in the link's header.
         return "ether"
     return expression.kind
+
+
+def doubt_of(rules: Iterable[NftRule]) -> str:
+    """Return why these rules may act otherwise on the node than in the copy, or an empty text."""
+    return _doubt(_kind(each) for rule in rules for each in rule.expressions)
 
 
 def _doubt(kinds: Iterable[str]) -> str:

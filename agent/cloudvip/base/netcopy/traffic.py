@@ -92,7 +92,7 @@ def first_addresses(traffics: Iterable[TrafficClass], own: Container[str]) -> Li
 
 def hosts(network: str, own: Container[str]) -> List[str]:
     """Return some addresses of a network that are not the node's `own`, unless it is only one address."""
-    spread = _spread(network)
+    spread = spread_over(network)
     return list(spread) if len(spread) == 1 else [each for each in spread if each not in own][:_HOSTS]
 
 
@@ -104,7 +104,7 @@ def named_hosts(network: str, own: Container[str], named: Constants) -> List[str
     within = (each for each in named.addresses[start : end + 1] if len(each) == length)
     numbers = {int.from_bytes(each, "big") + step for each in within for step in (0, 1)}
     found = (_as_text(number, network) for number in sorted(numbers) if first <= number <= last)
-    return [each for each in found if each not in own and _is_usable(each)]
+    return [each for each in found if each not in own and is_usable(each)]
 
 
 def _failing(
@@ -175,14 +175,14 @@ def _ports(text: str) -> List[int]:
 
 
 @functools.lru_cache(maxsize=8192)
-def _spread(network: str) -> Tuple[str, ...]:
+def spread_over(network: str) -> Tuple[str, ...]:
     """Return addresses all over a network, from its middle on, without its first and last one."""
     # Only this part of IPv6 is routed.
     first, last = span("2000::/3" if network == "::/0" else network)
     if last - first < 2:
         return tuple(_as_text(number, network) for number in range(first, last + 1))
     numbers = (first + 1 + (last - first - 2) * step // 7 for step in (3, 5, 1, 4, 2, 6, 7, 0))
-    return tuple(filter(_is_usable, dict.fromkeys(_as_text(number, network) for number in numbers)))
+    return tuple(filter(is_usable, dict.fromkeys(_as_text(number, network) for number in numbers)))
 
 
 def translated(address: str, network: str) -> str:
@@ -204,7 +204,7 @@ def _as_text(number: int, network: str) -> str:
     return socket.inet_ntop(family, number.to_bytes(4 if family == socket.AF_INET else 16, "big"))
 
 
-def _is_usable(address: str) -> bool:
+def is_usable(address: str) -> bool:
     """Return whether a host can have an address."""
     if ":" in address:
         parsed = ipaddress.IPv6Address(address)

@@ -4,8 +4,9 @@
 import contextlib
 import ctypes
 import os
+import queue
 import struct
-from typing import Callable, Dict, Iterator, List, Optional, Sequence, TypeVar
+from typing import Callable, Dict, Iterator, List, Optional, Sequence, Tuple, TypeVar, Union
 
 from cloudvip.base import crash
 from cloudvip.base.clock import Deadline
@@ -14,7 +15,7 @@ from cloudvip.base.netcopy.fates import NODE, Connection, Fate, Leg
 from cloudvip.base.netcopy.messages import CopyError
 from cloudvip.base.netcopy.packets import VRRP, Packet, packed
 from cloudvip.base.netcopy.snapshot import OWN_TABLE, Snapshot
-from cloudvip.base.netcopy.trace import Tracer
+from cloudvip.base.netcopy.trace import Decision, Tracer
 from cloudvip.base.netcopy.wire import Wire
 from cloudvip.base.process import ProcessError
 
@@ -73,6 +74,15 @@ class Copy:
             return Fate(request)
         return Fate(request, self._send(request.arrival.place, request.arrival.packet.answer(), names_accepts))
 
+    def decide(self, packet: Packet, place: str) -> Decision:
+        """Return what the only base chain of a traced copy does with a packet."""
+        assert self._tracer
+        self._count += 1
+        self._wire.send(
+            packet._replace(source_port=_FIRST_PORT + self._count % _PORTS), place, _FIRST_TAG + self._count
+        )
+        return self._tracer.decision()
+
     def _place_of(self, connection: Connection) -> Optional[str]:
         if connection.source in self._own:
             return NODE
@@ -115,40 +125,42 @@ class Trial:
 
     def in_copy(self, connections: Sequence[Connection], work: Callable[[Copy], _Result], is_traced: bool) -> _Result:
         """Return the result of `work` in a fresh copy. connections: all that it will attempt."""
-        results: List[_Result] = []
-        errors: List[CopyError] = []
+        answers: queue.Queue[Union[Tuple[_Result], CopyError]] = queue.Queue()
 
         def run() -> None:
             try:
                 with copying(), contextlib.ExitStack() as stack:
                     _enter_new_namespace()
                     self.snapshot.make(members)
-                    results.append(work(Copy(self.snapshot, stack, is_traced)))
+                    # Nobody waits for the sockets to be closed, which takes longer than most work.
+                    answers.put((work(Copy(self.snapshot, stack, is_traced)),))
             except CopyError as error:
-                errors.append(error)
+                answers.put(error)
 
-        self._check_deadline()
+        self.check_deadline()
         with copying():
             members = self.snapshot.members(addresses_of(connections))
-        thread = crash.start_thread(run, on_crash=lambda text: errors.append(CopyError(text)))
-        thread.join(max(0.0, self.deadline.remaining()))
-        if errors:
-            raise errors[0]
-        if not results:
-            raise TooSlowError("it takes too long")
-        return results[0]
+        crash.start_thread(run, on_crash=lambda text: answers.put(CopyError(text)))
+        try:
+            answer = answers.get(timeout=max(0.0, self.deadline.remaining()))
+        except queue.Empty:
+            raise TooSlowError("it takes too long") from None
+        if isinstance(answer, CopyError):
+            raise answer
+        return answer[0]
 
     def _attempt_all(self, connections: Sequence[Connection], is_traced: bool) -> Dict[Connection, Fate]:
         def attempt_all(copy: Copy) -> Dict[Connection, Fate]:
             found = {}
             for each in connections:
-                self._check_deadline()
+                self.check_deadline()
                 found[each] = copy.attempt(each)
             return found
 
         return self.in_copy(connections, attempt_all, is_traced)
 
-    def _check_deadline(self) -> None:
+    def check_deadline(self) -> None:
+        """Raise TooSlowError if the time is over."""
         if self.deadline.remaining() <= 0:
             raise TooSlowError("it takes too long")
 
