@@ -10,7 +10,7 @@ from typing import Any
 
 from .._cloud.ownership import CLUSTER_TAG, Mark
 from .._cloud.port_groups import PortGroups
-from .._cloud.rule_sets import GROUP, Rule, RuleSet, for_clients, read_set
+from .._cloud.rule_sets import GROUP, Rule, RuleSet, for_clients, read_set, with_members
 from .._cloud.security_group import PORTS, SecurityGroupRequest, SecurityGroupState, plan_group
 from .._cloud.steps import Plan, Step
 from .._cloud_errors import ModuleError
@@ -157,9 +157,16 @@ class AwsSecurityGroups:
             rules = (
                 Rule(r.direction, r.protocol, key if r.peer == SELF else r.peer, r.ports) for r in _rules_of(found)
             )
-            return found["GroupName"], for_clients(rules, key, self._members(key), nodes)
+            return found["GroupName"], with_members(for_clients(rules, key, self._members(key), nodes), self._subnets)
 
         return read_set(GROUP, key, read)
+
+    def _subnets(self, key: str) -> list[str] | None:
+        """Return the subnets of a group's members. None for a prefix list, or a group of another VPC."""
+        if not any(each["GroupId"] == key for each in self._all):
+            return None
+        ids = sorted({self._interfaces[name]["SubnetId"] for name in self._members(key)})
+        return [each["CidrBlock"] for each in self._aws.find("Subnets", {"subnet-id": ids})] if ids else []
 
     def _groups(self, interface: str) -> list[str]:
         return [group["GroupId"] for group in self._interfaces[interface]["Groups"]]

@@ -20,6 +20,7 @@ class Rule(NamedTuple):
     :param protocol: `all` or a number
     :param peer: the far end: a network, or the ID of a group or a prefix list, whose addresses are not known
     :param ports: the destination ports of TCP or UDP; None for all
+    :param member_networks: of a rule that names a group, the subnets in which its members are now; None if unknown
     """
 
     direction: str
@@ -28,6 +29,7 @@ class Rule(NamedTuple):
     ports: Ports = None
     source_ports: Ports = None
     is_stateless: bool = False
+    member_networks: tuple[str, ...] | None = None
 
 
 class RuleSet(NamedTuple):
@@ -72,6 +74,18 @@ def for_clients(rules: Iterable[Rule], group: str, members: Iterable[str], nodes
     rules = list(rules)
     names_only_nodes = any(rule.peer == group for rule in rules) and all(member in nodes for member in members)
     return [rule for rule in rules if not (names_only_nodes and rule.peer == group)]
+
+
+def with_members(rules: Iterable[Rule], networks_of: Callable[[str], Iterable[str] | None]) -> list[Rule]:
+    """Return the rules, those for incoming packets from a group with `member_networks`.
+
+    :param networks_of: returns the subnets of a group's members; None if the ID is not that of a visible group
+    """
+    found = []
+    for rule in rules:
+        networks = networks_of(rule.peer) if rule.direction == "ingress" and "/" not in rule.peer else None
+        found.append(rule if networks is None else rule._replace(member_networks=tuple(sorted(set(networks)))))
+    return found
 
 
 def security_view(

@@ -12,12 +12,13 @@ import contextlib
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
+from ipaddress import ip_network
 from typing import Any
 
 from .._cloud.migrations import NODES_TAGGED
 from .._cloud.ownership import Mark
 from .._cloud.port_groups import PortGroups
-from .._cloud.rule_sets import GROUP, Rule, RuleSet, for_clients, read_set
+from .._cloud.rule_sets import GROUP, Rule, RuleSet, for_clients, read_set, with_members
 from .._cloud.security_group import PORTS, SecurityGroupRequest, SecurityGroupState, choose, members_mark, plan_group
 from .._cloud.steps import Plan, Step
 from .._cloud_errors import ApiError, ModuleError
@@ -97,9 +98,17 @@ class NeutronSecurityGroups:
                 for r in known[0].rules.values()
             )
             members = (port.id for port in self._ports.values() if key in port.security_group_ids)
-            return known[0].name, for_clients(rules, key, members, nodes)
+            return known[0].name, with_members(for_clients(rules, key, members, nodes), self._networks)
 
         return read_set(GROUP, key, read)
+
+    def _networks(self, key: str) -> list[str] | None:
+        """Return the subnets and the address pairs of a group's members. None if the project has none of them."""
+        ports = [port for port in self._ports.values() if key in port.security_group_ids]
+        ids = {subnet for port in ports for subnet in port.addresses.values()}
+        subnets = [each.cidr for each in self.neutron.subnets(port.network_id for port in ports) if each.id in ids]
+        pairs = [str(ip_network(pair.ip_address, strict=False)) for port in ports for pair in port.pairs]
+        return [*subnets, *pairs] if ids and len(subnets) == len(ids) else None
 
     def quota_problems(self, planned: Sequence[Mapping[str, Any]]) -> Iterator[str]:
         """Yield an error if the project's quota has no room for the new groups and rules in these plans' results."""

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
+from ...module_utils._cloud.rule_sets import Rule, RuleSet
 from ...module_utils._security_rules import port_range
 from .._base.types import Model, ModelLocalPort, ModelRouting
 from .admission import INGRESS, Admitted, admitted
@@ -56,8 +57,8 @@ def notice(model: Model, facts: Mapping[str, Data], view: SecurityView) -> Itera
         if is_new and (matched_by(link.opened) & possibly) - surely:
             yield (
                 f"Notice: the ports of VIP {listed(vip['name'] for vip in link.vips if vip['ports'])} also admit their "
-                "clients to the hosts beyond the routers. The routers cannot tell these from the clients of your own "
-                "security rules, of which one names a group or cannot be read."
+                "clients to the hosts beyond the routers, if they may be clients of your own security rules. One of "
+                "these names a group, or cannot be read."
             )
 
 
@@ -94,9 +95,20 @@ def _wanted(model: Model, facts: Mapping[str, Data], view: SecurityView) -> list
 
 
 def _by_user(link: Link) -> Admitted:
-    """Return what the user's own rules admit on any node."""
-    every = [admitted(each.forwarding_sets, INGRESS) for each in link.interfaces.values()]
-    return Admitted(*map(ConnectionSet.union, zip(*every, strict=True)))
+    """Return what the user's own rules admit on any node. A group may have new members in the subnets of its others."""
+    every = [each.forwarding_sets for each in link.interfaces.values()]
+    surely = (admitted(sets, INGRESS).surely for sets in every)
+    possibly = (admitted(tuple(map(_with_networks, sets)), INGRESS).possibly for sets in every)
+    return Admitted(ConnectionSet.union(surely), ConnectionSet.union(possibly))
+
+
+def _with_networks(rule_set: RuleSet) -> RuleSet:
+    """Return a list or group in which the rules name the subnets of a group's members, as far as they are known."""
+    rules: list[Rule] = []
+    for rule in rule_set.rules:
+        peers = (rule.peer,) if rule.member_networks is None else rule.member_networks
+        rules += (rule._replace(peer=each) for each in peers)
+    return rule_set._replace(rules=tuple(rules))
 
 
 def _named(ports: list[ModelLocalPort]) -> str:

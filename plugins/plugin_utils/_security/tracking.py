@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from functools import reduce
+from ipaddress import ip_network
 from itertools import groupby
 from operator import and_
 from typing import NamedTuple
@@ -17,13 +18,14 @@ from ...module_utils._cloud.rule_sets import LIST, Rule, RuleSet
 from .admission import CLIENT_PORT, CLIENT_PORTS, EGRESS, OPPOSITE, admitted, names_group, only, requests_of
 from .links import NOT_FOR_CLIENTS, Link, RuleFinding, matched_by
 from .routers import Router
-from .traffic import EVERYONE, TCP, UDP, ConnectionSet, between, port_ranges
+from .traffic import EVERYONE, TCP, UDP, ConnectionSet, addresses, between, collapsed, port_ranges
 from .wording import PEERS, advice, listed, traffic_text
 
 # A stateless rule for the answers from a higher port would admit requests too.
 _SERVER_PORTS = ConnectionSet.of(ports=(1, CLIENT_PORTS[0] - 1))
 # A source port that SNAT may choose and no client does. Rules may leave out lower ones, where the cluster has its own.
 _LOW_PORT = 10000
+_MOST_NETWORKS = 3
 _DRILL = "run playbooks/drill.yml while such a connection is open"
 _NO_RULE = "no rule of this cloud admits only answers: see docs/security-rules.md#connection-sync"
 
@@ -86,6 +88,8 @@ def _tracked(router: Router, link: Link, way: str, ignored: ConnectionSet) -> It
     for peer in _peers(router, link, way):
         network = between([peer if "/" in peer else EVERYONE[4]])
         ports = ports_onwards - (network - passing).for_any_address()
+        # No rule has to save what the customers' filters stop anyway.
+        ports &= (network & far).for_any_address()
         # Of a route's destination or of an unknown network, only a part may be in use.
         is_vague = "/" not in peer or (way == EGRESS and link.is_first and not is_nat)
         unsaved, unanswered = (
@@ -106,8 +110,21 @@ def _peers(router: Router, link: Link, way: str) -> list[str]:
     for peer in dict.fromkeys(rule.peer for rule in rules if not (rule.is_stateless or names_group(rule))):
         is_wide = peer == EVERYONE[4] or not link.is_first
         within = [each for each in known if is_wide and not between([each]) - between([peer])]
-        found += within or [PEERS[way] if peer == EVERYONE[4] else peer]
+        found += _summarised(within, peer) or [PEERS[way] if peer == EVERYONE[4] else peer]
     return list(dict.fromkeys(found))
+
+
+def _summarised(networks: list[str], peer: str) -> list[str]:
+    """Return few networks for many: the smallest one around them if a rule for `peer` has it, or else their runs."""
+    if len(networks) <= _MOST_NETWORKS:
+        return networks
+    spans = list(map(addresses, networks))
+    around = ip_network(networks[0])
+    while between(networks) - between([str(around)]):
+        around = around.supernet()
+    # A customer's own network is private, and so is a range that the user has set aside for all of them.
+    is_meant = around.is_private and not between([str(around)]) - between([peer])
+    return [str(around)] if is_meant else collapsed(spans)
 
 
 def _source(link: Link, way: str, traffic: ConnectionSet) -> RuleSet | None:

@@ -2,6 +2,7 @@
 """The verdict on mapped and filtered customers, and the `ports` of a router's VIPs."""
 
 import random
+import re
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._cloud.rule_sets import GROUP, Rule, RuleSet
@@ -53,6 +54,30 @@ def test_the_advice_for_a_filter_names_its_ports_and_the_real_addresses_and_ends
         assert "refused by" not in cloud.verdict()
         cloud.follow(cloud.verdict())
     assert cloud.is_well(), cloud.verdict()
+
+
+def test_the_advice_for_many_customers_with_connection_sync_is_a_few_rules_for_their_ports():
+    networks = [
+        {
+            "name": f"c{n}",
+            "destination": f"172.16.{2 * n}.0/24",
+            "outbound": [{"port": 443}],
+            "inbound": [{"port": 5666}],
+        }
+        for n in range(50)
+    ]
+    transit = {**TRANSIT, "routes": [{"route_table_id": TABLE, "destination": "172.16.0.0/17"}]}
+    cloud = Cloud(transit, {**POD, "networks": networks}, sync_connections=True)
+    cloud.lists[0] += [Rule("ingress", "all", VENDOR), Rule("egress", "all", WORLD)]
+    cloud.lists[1] += [HTTPS._replace(peer="172.16.0.0/16"), Rule("egress", "all", WORLD)]
+
+    advice = cloud.verdict()
+
+    assert 0 < len(re.findall("stateless (?:in|e)gress, TCP", advice)) <= 8, advice
+    assert "1-32767" not in advice
+    assert " more" not in advice.partition("add to")[2]
+    cloud.follow(advice)
+    assert "would not survive" not in cloud.verdict()
 
 
 @pytest.mark.parametrize("inbound", [[], [{"port": 22}]])
@@ -130,6 +155,7 @@ def closed(cloud, facts=None):
         (HTTPS._replace(peer="128.0.0.0/1"), [("443", ["0.0.0.0/1"])]),
         (HTTPS._replace(ports=None), []),
         (HTTPS._replace(peer="a-group"), []),
+        (HTTPS._replace(peer="a-group", member_networks=("128.0.0.0/1",)), [("443", ["0.0.0.0/1"])]),
     ],
 )
 def test_the_routers_forward_a_vips_port_only_for_the_clients_of_the_users_own_rules(rule, expected):
