@@ -41,6 +41,8 @@ action_groups:
 plugin_routing:
   modules:
     aws_assumptions: {action_plugin: cloudvip.ha.on_controller}
+    firewalld_policies: {action_plugin: cloudvip.ha.with_firewall_trial}
     oci_assumptions: {action_plugin: cloudvip.ha.on_controller}
     oci_private_ip: {action_plugin: cloudvip.ha.on_controller}
     openstack_credential_info: {action_plugin: cloudvip.ha.on_controller}
+    packet_filter: {action_plugin: cloudvip.ha.with_firewall_trial}

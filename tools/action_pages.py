@@ -16,7 +16,7 @@ ROOT = Path(__file__).resolve().parent.parent
 MODULES = ROOT / "plugins/modules"
 _PLUGINS = "ansible_collections.cloudvip.ha.plugins"
 # These belong to modules, which have pages of their own.
-_WITH_MODULE = ("check_trial", "on_controller")
+_WITH_MODULE = ("check_trial", "on_controller", "with_firewall_trial")
 ACTIONS = sorted(path.stem for path in ROOT.glob("plugins/action/[a-z]*.py") if path.stem not in _WITH_MODULE)
 _PARAMETER = re.compile(r"(?m)^:param (\w+): (.*(?:\n +.*)*)")
 _COMMON = {

@@ -56,8 +56,8 @@ OWN_WORDS = {
     "fence_device": "mapping | `{}` | `agent` and `options` of this node's [fence device](fencing.md#fence-devices).",
     "fencing": "str | `none` | How a silent node is [fenced](fencing.md): `oci`, `openstack`, `aws` or `devices`.",
     "fencing_tag": "str | `''` | `NAMESPACE.KEY=VALUE`, a tag that [limits fencing](permissions.md#fencing) in OCI.",
-    "forwarding": "str | `auto` | What is [forwarded](routers.md#what-the-firewall-forwards): `routed`, `all`, `none`. "
-    "Required if only VIPs in several subnets suggest routers.",
+    "forwarding": "str | `auto` | What is [forwarded](routers.md#what-the-firewall-forwards): `routed`, `all`, "
+    "`own`, `none`. Required if only VIPs in several subnets suggest routers.",
     "generated_pods": "list | `[]` | PODs from [Terraform](terraform.md#add-a-vip), in addition to `cloudvip_pods`.",
     "generated_vips": "list | `[]` | VIPs from [Terraform](terraform.md#add-a-vip), in addition to `cloudvip_vips`.",
     "interface": "str | | The [interface](interfaces.md#the-interface-by-which-the-nodes-talk) for the heartbeats.",

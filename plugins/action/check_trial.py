@@ -29,7 +29,7 @@ class ActionModule(Action):
         options = {
             "stage": stage,
             "request": base64.b64encode(request).decode("ascii"),
-            "code": base64.b64encode(check_trial.archive()).decode("ascii"),
+            "code": check_trial.packed_code(),
         }
         with self.waiting("a check has neither passed nor reached its time limit yet"):
             result = self.module("cloudvip.ha.check_trial", options)

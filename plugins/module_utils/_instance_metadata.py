@@ -78,6 +78,7 @@ class MetadataClient:
                     break
             except OSError as error:
                 problem = str(getattr(error, "reason", error))
+                problem += ". Check that the node's firewall lets that connection out" * ("timed out" in problem)
             # OverflowError and MemoryError result from a response with an absurd Content-Length.
             except (http.client.HTTPException, ValueError, OverflowError, MemoryError) as error:
                 problem = f"the answer is not understood: {type(error).__name__}: {error}"

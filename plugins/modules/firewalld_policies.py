@@ -17,11 +17,14 @@ description:
   - Until then, the module enables forwarding in the zone of the interfaces. If they share no zone, or if a rule would
     stand before a ban in another policy, it reloads firewalld. If the reload would close or remove anything, the module
     fails instead and lists those settings.
+  - It fails if firewalld is in the state C(FAILED).
   - The module never reloads firewalld on a node with a disk that is attached over the network, as by iSCSI.
 extends_documentation_fragment: cloudvip.ha.attributes
 options:
   policies:
-    description: The text of each policy's file, by the name of the policy. An empty text removes the policy's rules.
+    description:
+      - The text of each policy's file, by the name of the policy. An empty text removes the policy's rules.
+      - Without any policy, the module changes nothing, and reports which policies O(openings) needs.
     type: dict
     required: true
   interfaces:
@@ -42,10 +45,10 @@ options:
     version_added: "0.7.0"
   openings:
     description:
-      - What the policies admit, in the options C(peers), C(services), C(ports), C(forward) and C(interfaces) of
-        M(cloudvip.ha.packet_filter).
-      - The module fails without a change, and names the rule, if the node's own rules drop a peer that is not admitted
-        yet or all clients of a port, or cut off an interface, or if one of them could not keep its effect.
+      - What the policies admit, in the options of M(cloudvip.ha.packet_filter). The module sends packets of that
+        traffic through a private copy of the loaded rules.
+      - Without O(policies), the module fails, and names the rule, if the node's own rules drop a peer that is not
+        admitted yet or all clients of a port, or cut off an interface, or if one of them could not keep its effect.
     type: dict
     default: {}
     version_added: "0.9.0"
@@ -57,6 +60,10 @@ options:
     type: bool
     default: false
     version_added: "0.2.0"
+  code:
+    description: Internal. The module's action passes the code that makes the copy.
+    type: str
+    version_added: "0.10.0"
 """
 
 EXAMPLES = r"""
@@ -69,51 +76,105 @@ EXAMPLES = r"""
 RETURN = r"""
 commands:
   description: The options that C(firewall-cmd) gets, or would get in check mode.
-  returned: success
+  returned: with O(policies)
   type: list
   elements: list
   sample: [["--reload"]]
 closed_zones:
   description:
     - The zones of O(interfaces), which need a policy to forward packets between them.
-    - Empty if all are in one zone whose permanent settings forward.
-  returned: success
+    - Empty if all are in one zone whose permanent settings forward, or if RV(routed_entries) takes their place.
+  returned: without O(policies)
   type: list
   elements: str
   version_added: "0.3.0"
+routed_entries:
+  description: The entries of an ipset for O(interfaces), if one of their zones can be deleted.
+  returned: without O(policies)
+  type: list
+  elements: str
+  version_added: "0.10.0"
+bound_interfaces:
+  description: O(interfaces), or none if the node's own rules say what is forwarded.
+  returned: without O(policies)
+  type: list
+  elements: str
+  version_added: "0.10.0"
 ban_zones:
-  description: The zones that refuse all their sources and have no interface, such as V(drop).
-  returned: success
+  description: Of the zones V(block) and V(drop), those that ban sources and have no interface.
+  returned: without O(policies)
   type: list
   elements: str
   version_added: "0.9.0"
+forward_ban_zones:
+  description: All zones for bans that a policy may name.
+  returned: without O(policies)
+  type: list
+  elements: str
+  version_added: "0.10.0"
 priority:
   description: The priority at which a policy comes behind the node's own rules, and still gets their packets.
-  returned: success
+  returned: without O(policies)
   type: int
   version_added: "0.9.0"
+needed_ports:
+  description: The ports of O(openings) whose clients the node's own rules do not admit.
+  returned: without O(policies)
+  type: list
+  elements: dict
+  version_added: "0.10.0"
+stops_outgoing:
+  description: Whether a policy of the node stops the traffic to the peers.
+  returned: without O(policies)
+  type: bool
+  version_added: "0.10.0"
+notices:
+  description: What could not be tried.
+  returned: without O(policies)
+  type: list
+  elements: str
+  version_added: "0.10.0"
 left:
   description: With O(unload), a line for the empty policies that firewalld keeps until its next reload.
-  returned: success
+  returned: with O(policies)
   type: list
   elements: str
   version_added: "0.2.0"
 """
 
+import os
+import re
 import time
 from contextlib import suppress
-from functools import lru_cache
+from functools import partial
 from pathlib import Path
-from typing import Dict, List, Mapping, Sequence, Set, Tuple
+from typing import Any, Dict, List, Mapping, NamedTuple, Optional, Sequence, Set, Tuple
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils import _firewalld as firewalld
-from ..module_utils import _firewalld_bans as bans
-from ..module_utils._admissions import admissions
-from ..module_utils._bans import Admission, refuse
-from ..module_utils._firewalld import BANS_POLICY, FALLBACK_POLICY, FORWARD_BANS_POLICY, PORTS_POLICY, FirewalldPolicy
-from ..module_utils._packet_filter import openings
+from ..module_utils._firewall import firewalld
+from ..module_utils._firewall.firewalld import (
+    BANS_POLICY,
+    FALLBACK_POLICY,
+    FORWARD_BANS_POLICY,
+    FORWARD_POLICY,
+    PORTS_POLICY,
+    ROUTED_SET,
+    FirewalldPolicy,
+)
+from ..module_utils._firewall.firewalld_layout import (
+    BEFORE_ZONES,
+    BLOCK,
+    DROP,
+    IN_ZONE,
+    LAST,
+    FirewalldLayout,
+    of_policy,
+)
+from ..module_utils._firewall.firewalld_trial import FirewalldAnswers
+from ..module_utils._firewall.openings import FORWARD, PORTS, Openings, openings
+from ..module_utils._firewall.refusals import OWN_FORWARDING, refuse
+from ..module_utils._firewall.trial import load_package
 from ..module_utils._unexpected import run_module
 
 # Query firewalld over D-Bus with busctl, because firewall-cmd takes a second to start even on an idle machine.
@@ -128,7 +189,10 @@ _SPARES_IPTABLES = 2
 # The connections of iSCSI, NVMe over TCP and NBD.
 _DISKS = ("state", "established", "( dport = :3260 or dport = :4420 or dport = :10809 )")
 _NO_RULES = FirewalldPolicy((), True)
-_NO_OPENINGS = {"peers": (), "services": (), "forward": False, "interfaces": (), "ports": ()}
+_FAILED = """firewalld is in the state FAILED, so it has not loaded your configuration. The firewall was not changed.
+Find the cause with: firewall-offline-cmd --check-config
+If that names a file cloudvip-*.xml, delete it: the playbook writes it again.
+Then run: systemctl restart firewalld"""
 _Policies = Mapping[str, FirewalldPolicy]
 _Commands = List[List[str]]
 
@@ -138,6 +202,7 @@ class Firewalld:
 
     def __init__(self, module: AnsibleModule) -> None:
         self._module = module
+        self.major_version = 0
 
     def run(self, *argv: str, check: bool = True) -> str:
         """Return the output of a program. If it fails, fail the module, or without `check` return an empty string."""
@@ -150,11 +215,18 @@ class Firewalld:
         """Call a D-Bus method of firewalld and return busctl's output. `interface` is the end of its interface name."""
         return self.run(*_CALL, _PATH, _INTERFACE + interface, *words, check=check)
 
-    def layout(self) -> bans.FirewalldLayout:
-        """Return the loaded zones and policies."""
+    def layout(self) -> FirewalldLayout:
+        """Return the loaded zones and policies, once firewalld has started. Raises ValueError if it has failed."""
         deadline = time.monotonic() + _START_TIMEOUT
-        while not self.call(".policy", "getPolicies", check=time.monotonic() > deadline):
+        question = (*_CALL, _PATH, "org.freedesktop.DBus.Properties", "GetAll", "s", _INTERFACE)
+        while True:
+            properties = self.run(*question, check=time.monotonic() > deadline)
+            if '"state" s "FAILED"' in properties:
+                raise ValueError(_FAILED)
+            if '"state" s "RUNNING"' in properties or time.monotonic() > deadline:
+                break
             time.sleep(0.5)
+        self.major_version = int(re.findall(r'"version" s "(\d+)', properties)[0])
         zones, policies = (
             {
                 name: firewalld.settings(self.call(interface, settings, "s", name))
@@ -165,13 +237,22 @@ class Firewalld:
                 (".policy", "getPolicies", "getPolicySettings"),
             )
         )
-        return bans.FirewalldLayout(zones, policies, self.zones().default, service_entries)
+        return FirewalldLayout(zones, policies, self.zones().default)
 
-    def last_priority(self, layouts: Sequence[bans.FirewalldLayout]) -> int:
+    def last_priority(self, layouts: Sequence[FirewalldLayout]) -> int:
         """Return the last priority of a policy that packets reach. In 0.9, the target DROP or REJECT comes earlier."""
-        question = (*_CALL, _PATH, "org.freedesktop.DBus.Properties", "Get", "ss", _INTERFACE, "version")
-        is_too_late = any(each.has_closed_zone() for each in layouts) and '"0.' in self.run(*question)
-        return bans.BEFORE_ZONES if is_too_late else bans.LAST
+        is_too_late = self.major_version == 0 and any(each.has_closed_zone() for each in layouts)
+        return BEFORE_ZONES if is_too_late else LAST
+
+    def may_name(self, zones: Sequence[str]) -> bool:
+        """Return whether a policy may name these zones. Since 1.0, firewalld fails to start if one has been deleted."""
+        others = (name for name in zones if name not in (BLOCK, DROP))
+        return self.major_version == 0 or all(os.path.exists(f"/usr/lib/firewalld/zones/{name}.xml") for name in others)
+
+    def routed_entries(self) -> Optional[List[str]]:
+        """Return the loaded entries of `ROUTED_SET`; None if it is not loaded."""
+        answer = self.call(".ipset", "getEntries", "s", ROUTED_SET, check=False)
+        return firewalld.quoted_strings(answer) if answer else None
 
     def zones(self) -> firewalld.Zones:
         """Return the interfaces of each active zone, and the default zone."""
@@ -232,7 +313,7 @@ class Firewalld:
         if not firewalld.count_foreign_rules(dumps, ()):
             return 0
         running, saved = self._direct(), self._direct("--permanent")
-        if running or saved or int(self.run("firewall-cmd", "--version").partition(".")[0]) < _SPARES_IPTABLES:
+        if running or saved or self.major_version < _SPARES_IPTABLES:
             return firewalld.count_foreign_rules(dumps, running & saved)
         return 0
 
@@ -270,11 +351,30 @@ _DISK_REFUSAL = """firewalld has to be reloaded once, to {}. That can cut off th
 Reboot the node at a suitable time, and then run the playbook again."""
 _ZONE_FORWARDS = """forwarding in the zone {0}, which the VIPs' interfaces have to join, would lift {1}
   Let cloudvip's policy forward instead: firewall-cmd --permanent --zone={0} --remove-forward"""
+_ZONE_BANS = """forwarding would lift {0}
+  cloudvip's policies name no zone that can be deleted. Move its sources into the zone drop, and reload firewalld:
+  {1}"""
 _KEPT = "firewalld keeps the empty policies {} until its next reload, which {}"
 
 
+class Situation(NamedTuple):
+    """A node's firewalld. routed: the interfaces between which it has to forward."""
+
+    node: Firewalld
+    loaded: FirewalldLayout
+    saved: FirewalldLayout
+    answers: FirewalldAnswers
+    routed: List[str]
+
+    @property
+    def ban_zones(self) -> List[str]:
+        """The zones that only ban, now or after a reload."""
+        in_use = {*self.loaded.open_zones(), *self.saved.open_zones()}
+        return sorted({*self.loaded.ban_zones(), *self.saved.ban_zones()} - in_use)
+
+
 def read_saved(pattern: str, directory: str = "/etc/firewalld") -> Dict[str, FirewalldPolicy]:
-    """Return the zones, policies or services in the matching files by name, except for damaged ones."""
+    """Return the zones or policies in the matching files by name, except for damaged ones."""
     found = {}
     for path in Path(directory).glob(f"{pattern}.xml"):
         with suppress(OSError, ValueError):
@@ -282,80 +382,156 @@ def read_saved(pattern: str, directory: str = "/etc/firewalld") -> Dict[str, Fir
     return found
 
 
-@lru_cache(maxsize=None)
-def service_entries(name: str) -> Sequence[Tuple[str, str]]:
-    """Return the protocols and ports of a service of firewalld."""
-    found = read_saved(f"services/{name}") or read_saved(f"services/{name}", "/usr/lib/firewalld")
-    return firewalld.service_entries(found.get(name, _NO_RULES))
-
-
-def after_reload(loaded: bans.FirewalldLayout) -> bans.FirewalldLayout:
+def after_reload(loaded: FirewalldLayout) -> FirewalldLayout:
     """Return the permanent zones and policies. A reload leaves the interfaces in their zones."""
+    shipped = {**read_saved("zones/*", "/usr/lib/firewalld"), **read_saved("zones/*")}
     zones = {
         name: zone._replace(interfaces=[*zone.interfaces, *loaded.zones.get(name, _NO_RULES).interfaces])
-        for name, zone in read_saved("zones/*").items()
+        for name, zone in shipped.items()
     }
     return loaded._replace(zones={**loaded.zones, **zones}, policies={**loaded.policies, **read_saved("policies/*")})
 
 
-def examine(
-    node: Firewalld, loaded: bans.FirewalldLayout, traffic: Sequence[Admission], routed: List[str]
-) -> Dict[str, object]:
-    """Return the results that say where policies keep the owner's bans. Raises ValueError if they cannot."""
-    saved = after_reload(loaded)
+def examine(now: Situation, wanted: Openings) -> Dict[str, Any]:
+    """Return the results that say which policies are needed. Raises ValueError if they cannot keep the owner's bans."""
+    node, loaded, saved, answers, _routed = now
     priority = node.last_priority([loaded, saved])
-    problems = [problem for layout in (loaded, saved) for problem in bans.problems(layout, traffic, priority)]
+    is_left = wanted.yields_forwarding and not forwards_by_default_zone(now) and answers.leaves_forwarding()
+    routed = [] if is_left else now.routed
+    problems = list(answers.problems(priority, [PORTS] if is_left else [PORTS, FORWARD]))
+    if is_left and any(each.policies.get(FORWARD_POLICY, _NO_RULES).rules for each in (loaded, saved)):
+        problems.append(OWN_FORWARDING.format(""))
     where = node.zones()
     if firewalld.bind(routed, where) and node.always_forwards(where.default):
-        ban = bans.ban_behind(saved, traffic, "forward", bans.IN_ZONE)
+        ban = answers.ban_behind(FORWARD, IN_ZONE)
         problems += [_ZONE_FORWARDS.format(where.default, ban)] if ban else []
+
+    closed = closed_zones(node, routed) if wanted.interfaces else []
+    by_interfaces = not node.may_name(closed)
+    # Since firewalld 2, a packet is only in the zone of its source, and not in that of its interface too.
+    reaches_bans = by_interfaces or (closed and node.major_version < 2) or (wanted.forward and not wanted.interfaces)
+    problems += unnamed_bans(now) if reaches_bans else []
     refuse(problems)
-    in_use = {*loaded.open_zones(), *saved.open_zones()}
-    banning = sorted({*loaded.ban_zones(), *saved.ban_zones()} - in_use)
-    return {"priority": priority, "ban_zones": banning}
+    return {
+        "priority": priority,
+        "ban_zones": [name for name in now.ban_zones if name in (BLOCK, DROP)],
+        "forward_ban_zones": [name for name in now.ban_zones if node.may_name([name])],
+        "closed_zones": [] if by_interfaces else closed,
+        "routed_entries": firewalld.routed_entries(routed) if by_interfaces else [],
+        "bound_interfaces": routed,
+        "needed_ports": [firewalld.as_option(port) for port in answers.needed_ports(saved)],
+        "stops_outgoing": answers.stops_outgoing(),
+    }
 
 
-def plan_input(loaded: bans.FirewalldLayout, wanted: _Policies, traffic: Sequence[Admission]) -> Tuple[_Commands, str]:
+def forwards_by_default_zone(now: Situation) -> bool:
+    """Return whether a router's interfaces are in the default zone, which forwards. A new one has to join them."""
+    where = now.node.zones()
+    is_bound = not set(now.routed).isdisjoint(where.interfaces.get(where.default, ()))
+    return (
+        is_bound
+        and firewalld.common_zone(now.routed, where) == where.default
+        and not closed_zones(now.node, now.routed)
+    )
+
+
+def unnamed_bans(now: Situation) -> List[str]:
+    """Describe the owner's zones for bans whose sources a policy of cloudvip would forward."""
+    found = []
+    for layout in (now.loaded, now.saved):
+        for name in layout.ban_zones():
+            if not (now.node.may_name([name]) or layout.closes_forwarding(name)):
+                moves = (
+                    f"firewall-cmd --permanent --zone=drop --change-source={each}"
+                    for each in layout.zones[name].sources
+                )
+                found.append(_ZONE_BANS.format(layout.ban_of_zone([name]), "; ".join(moves)))
+    return found
+
+
+def plan_input(now: Situation, wanted: _Policies) -> Tuple[_Commands, str]:
     """Return the calls that load the policies for incoming packets, and the reason for a reload if they need one."""
+    loaded = now.loaded
     pair = [name for name in (BANS_POLICY, PORTS_POLICY) if name in wanted]
     # A policy's priority changes only by a reload, and so do its zones without a gap.
     is_loaded = all(
-        (now.priority, now.ingress) == (wanted[name].priority, wanted[name].ingress)
-        for name, now in ((name, loaded.policies.get(name, _NO_RULES)) for name in pair)
+        (policy.priority, policy.ingress) == (wanted[name].priority, wanted[name].ingress)
+        for name, policy in ((name, loaded.policies.get(name, _NO_RULES)) for name in pair)
     )
-    in_zones = () if is_loaded else wanted.get(PORTS_POLICY, _NO_RULES).rules
+    ports = wanted.get(PORTS_POLICY, _NO_RULES).rules
+    in_zones = () if is_loaded else ports
     policies = {**wanted, **dict.fromkeys(() if is_loaded else pair, _NO_RULES)}
     commands = firewalld.plan(policies, {name: policy.rules for name, policy in loaded.policies.items()})[0]
+    # A rule in the owner's own zone for bans goes with that zone when it is deleted.
+    bans = {
+        name: [re.sub("accept$", "drop", rule) for rule in ports] for name in now.ban_zones if name not in (BLOCK, DROP)
+    }
     if PORTS_POLICY in wanted:
-        commands += firewalld.plan_zones(dict.fromkeys(loaded.open_zones(), in_zones), loaded.zones)
-    ban = in_zones and bans.ban_behind(loaded, traffic, "ports", bans.IN_ZONE)
+        # An interface may move into the zone `drop` before the next reload.
+        open_zones = [*loaded.open_zones(), *([] if DROP in now.ban_zones else [DROP])]
+        commands += firewalld.plan_zones({**dict.fromkeys(open_zones, in_zones), **bans}, loaded.zones)
+        fallback = read_saved("policies/*").get(FALLBACK_POLICY, _NO_RULES)
+        commands += firewalld.plan_permanent(fallback, read_saved("zones/*"), bans)
+    ban = in_zones and now.answers.ban_behind(PORTS, IN_ZONE)
     return commands, f"open the VIPs' ports behind this ban ({ban})" if ban else ""
 
 
-def plan_forward(
-    node: Firewalld, loaded: bans.FirewalldLayout, wanted: _Policies, traffic: Sequence[Admission], routed: List[str]
-) -> Tuple[_Commands, str]:
+def plan_output(now: Situation, wanted: _Policies) -> Tuple[_Commands, str]:
+    """Return the calls that load the policy for outgoing packets, and the reason for a reload if it needs one."""
+    commands, unknown = firewalld.plan(
+        wanted, {name: now.loaded.policies[name].rules for name in wanted if name in now.loaded.policies}
+    )
+    return commands, "load the policy for the cluster's outgoing traffic" if unknown else ""
+
+
+def as_loaded(now: Situation, wanted: _Policies) -> Tuple[_Policies, _Commands]:
+    """Return the policies for forwarding in a form that the loaded ones can take, and the calls for `ROUTED_SET`.
+
+    Only the files must not name a zone that can be deleted. So a loaded policy that does may stay until a reload.
+    """
+    found = dict(wanted)
+    commands: _Commands = []
+    bans = now.loaded.policies.get(FORWARD_BANS_POLICY, _NO_RULES)
+    unused = set(now.loaded.zones).difference(now.loaded.open_zones())
+    if FORWARD_BANS_POLICY in wanted and set(wanted[FORWARD_BANS_POLICY].ingress) <= set(bans.ingress) <= unused:
+        found[FORWARD_BANS_POLICY] = wanted[FORWARD_BANS_POLICY]._replace(ingress=bans.ingress)
+    if any(ROUTED_SET in rule for rule in wanted.get(FORWARD_POLICY, _NO_RULES).rules):
+        entries = now.node.routed_entries()
+        if entries is None:
+            by_zones = ['rule priority="-1" family="ipv4" accept']
+            found[FORWARD_POLICY] = wanted[FORWARD_POLICY]._replace(
+                rules=by_zones, ingress=closed_zones(now.node, now.routed)
+            )
+        else:
+            commands = firewalld.plan_entries(firewalld.routed_entries(now.routed), entries)
+    return found, commands
+
+
+def plan_forward(now: Situation, policies: _Policies) -> Tuple[_Commands, str]:
     """Return the calls that load the policies for forwarded packets, and the reason for a reload if they need one."""
-    now = {name: loaded.policies[name] for name in wanted if name in loaded.policies}
+    node, loaded, _saved, answers, routed = now
+    wanted, entries = as_loaded(now, policies)
+    present = {name: loaded.policies[name] for name in wanted if name in loaded.policies}
     # Only a reload changes a policy's ingress zones atomically. So treat a policy with other zones as not loaded, and
     # remove its rules.
-    moved = [name for name in now if wanted[name].rules and now[name].ingress != wanted[name].ingress]
-    policies = {**wanted, **dict.fromkeys(moved, FirewalldPolicy((), False))}
-    commands, unknown = firewalld.plan(policies, {name: policy.rules for name, policy in now.items()})
+    moved = [name for name in present if wanted[name].rules and present[name].ingress != wanted[name].ingress]
+    emptied = {**wanted, **dict.fromkeys(moved, FirewalldPolicy((), False))}
+    commands, unknown = firewalld.plan(emptied, {name: policy.rules for name, policy in present.items()})
     missing = {*unknown, *moved}
     reason = "load the router's forwarding policy" if missing - {FORWARD_BANS_POLICY} else ""
-    accepting = [now[name] for name in wanted if wanted[name].rules and name not in (*missing, FORWARD_BANS_POLICY)]
-    lifted = [bans.ban_behind(loaded, traffic, "forward", bans.of_policy(policy.priority)) for policy in accepting]
+    accepting = [present[name] for name in wanted if wanted[name].rules and name not in (*missing, FORWARD_BANS_POLICY)]
+    lifted = [answers.ban_behind(FORWARD, of_policy(policy.priority)) for policy in accepting]
     if accepting and FORWARD_BANS_POLICY in missing:
-        lifted.append(loaded.ban_of_zone())
+        lifted.append(loaded.ban_of_zone(wanted[FORWARD_BANS_POLICY].ingress))
     where = node.zones()
-    opening, zone = firewalld.bind(routed, where), firewalld.common_zone(routed, where)
+    opening = firewalld.bind(routed, where)
+    zone = firewalld.common_zone(routed, where)
     if zone and (reason or node.always_forwards(zone)):
         opening += [] if node.forwards(zone) else [[f"--zone={zone}", "--add-forward"]]
-        lifted += [bans.ban_behind(loaded, traffic, "forward", bans.IN_ZONE)] if reason else []
+        lifted += [answers.ban_behind(FORWARD, IN_ZONE)] if reason else []
         reason = ""
     # Open the zone first, so that forwarding continues when a policy loses its rule.
-    return opening + commands, next((f"forward behind this ban ({ban})" for ban in lifted if ban), reason)
+    return opening + entries + commands, next((f"forward behind this ban ({ban})" for ban in lifted if ban), reason)
 
 
 def closed_zones(node: Firewalld, routed: List[str]) -> List[str]:
@@ -365,22 +541,25 @@ def closed_zones(node: Firewalld, routed: List[str]) -> List[str]:
     return [] if zone and node.always_forwards(zone) else firewalld.zones_of(routed, where)
 
 
-def plan(
-    node: Firewalld, loaded: bans.FirewalldLayout, wanted: _Policies, traffic: Sequence[Admission], routed: List[str]
-) -> _Commands:
+def plan(now: Situation, wanted: _Policies) -> _Commands:
     """Return the options of each call of firewall-cmd. Raises ValueError if a reload is needed and would do harm."""
-    incoming, reason = plan_input(loaded, {name: each for name, each in wanted.items() if each.to_host}, traffic)
-    forwarding = {name: each for name, each in wanted.items() if not each.to_host}
-    forwarded, other_reason = plan_forward(node, loaded, forwarding, traffic, routed)
-    unsaved = firewalld.unsave(read_saved("policies/*").get(FALLBACK_POLICY, _NO_RULES), read_saved("zones/*"))
-    commands = firewalld.in_safe_order([*forwarded, *incoming, *unsaved])
-    if not (reason or other_reason):
+    node = now.node
+    outgoing = {name: each for name, each in wanted.items() if "HOST" in each.ingress}
+    forwarding = {name: each for name, each in wanted.items() if not (each.to_host or name in outgoing)}
+    plans = (
+        plan_forward(now, forwarding),
+        plan_input(now, {name: each for name, each in wanted.items() if each.to_host}),
+        plan_output(now, outgoing),
+    )
+    commands = firewalld.in_safe_order([command for some, _reason in plans for command in some])
+    reason = next((reason for _commands, reason in plans if reason), "")
+    if not reason:
         return commands
     if node.has_network_disk():
-        raise ValueError(_DISK_REFUSAL.format(reason or other_reason))
+        raise ValueError(_DISK_REFUSAL.format(reason))
     lost = node.lost_by_reload()
     if lost:
-        raise ValueError(_REFUSAL.format(reason or other_reason, "\n- ".join(lost)))
+        raise ValueError(_REFUSAL.format(reason, "\n- ".join(lost)))
     # The reload loads all rules from the policy files, so only the permanent changes are still needed.
     return [*(command for command in commands if "--permanent" in command), ["--reload"]]
 
@@ -393,6 +572,7 @@ def main() -> None:
             "former_interfaces": {"type": "list", "elements": "str", "default": []},
             "openings": {"type": "dict", "default": {}},
             "unload": {"type": "bool", "default": False},
+            "code": {"type": "str", "no_log": True},
         },
         supports_check_mode=True,
     )
@@ -402,11 +582,16 @@ def main() -> None:
         wanted = {name: firewalld.read(text) if text else _NO_RULES for name, text in texts.items()}
     except ValueError as error:
         module.fail_json(msg=f"policies: {error}")
-    loaded = node.layout()
     try:
-        traffic = admissions(module, openings({**_NO_OPENINGS, **module.params["openings"]}))
-        found = {**examine(node, loaded, traffic, routed), "closed_zones": closed_zones(node, routed)}
-        commands = plan(node, loaded, wanted, traffic, routed)
+        loaded = node.layout()
+        declared = openings(module.params["openings"])
+        where = node.zones()
+        package = partial(load_package, module.params["code"], module.tmpdir)
+        answers = FirewalldAnswers(declared, loaded, package, [where.default, firewalld.common_zone(routed, where)])
+        now = Situation(node, loaded, after_reload(loaded), answers, routed)
+        if not texts:
+            module.exit_json(changed=False, **examine(now, declared), notices=answers.notices)
+        commands = plan(now, wanted)
     except ValueError as error:
         module.fail_json(msg=str(error))
     if not module.check_mode:
@@ -425,7 +610,7 @@ def main() -> None:
     prepared = "".join(f"firewall-cmd {' '.join(command)}\n" for command in commands)
     if module.params["former_interfaces"]:
         prepared += "".join(node.unbind(module.params["former_interfaces"]))
-    module.exit_json(changed=bool(prepared), commands=commands, left=left, diff={"prepared": prepared}, **found)
+    module.exit_json(changed=bool(prepared), commands=commands, left=left, diff={"prepared": prepared})
 
 
 if __name__ == "__main__":

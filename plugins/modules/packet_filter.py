@@ -12,17 +12,20 @@ description:
     at boot. All other rules keep their text and place. The module recognises its own rules by their comment, which
     begins with C(cloudvip).
   - Replaces the loaded rules atomically.
-  - The rules for O(ports) and O(forward) go behind the node's own rules that drop or reject some packets, and before
-    the catch-all that refuses the rest. The rules for peers go before both.
+  - Sends packets through a private copy of the node's rules, to find out which rules are missing and where they
+    belong. Clients that get in already get no rule. A rule for the others goes just before the catch-all that stops
+    them. The rules for peers go first, and those for the traffic to them are added only if it is stopped.
+  - Tries the new rules and files in the copy before it changes anything, also in check mode.
   - Fails without a change, and names the rule, if the node's own rules drop a peer that is not admitted yet or all
     clients of a port, or cut off one of O(interfaces), or if one of them could not keep its effect.
   - With iptables, files such as C(/etc/iptables/rules.v4) get the same rules. The module reads and writes only the
     table C(filter), and only for versions of IP that have such a file.
-  - With nftables, its rules are in every chain that filters incoming or forwarded packets, in the tables that the
+  - With nftables, its rules are in every chain that filters packets and needs them, in the tables that the
     configuration of C(nftables.service) names. A line at the end of that file includes C(/etc/cloudvip/firewall.nft).
     Rules that have to precede a catch-all are written into the file that has it.
   - With ufw, the rules for peers are in C(/etc/ufw/before.rules), and those for O(ports) and forwarded packets are in
-    C(/etc/ufw/after.rules). C(ufw status) does not list the rules of these files.
+    C(/etc/ufw/after.rules). C(ufw status) does not list the rules of these files. A rule that has to precede
+    C(ufw deny from any) is in C(/etc/ufw/user.rules).
 extends_documentation_fragment: cloudvip.ha.attributes
 options:
   provider:
@@ -92,6 +95,29 @@ options:
         description: The clients' network, such as V(0.0.0.0/0).
         type: str
         required: true
+  yields_forwarding:
+    description:
+      - Whether a chain that forwards something between O(interfaces) by itself gets no rule for O(forward).
+      - The module fails if that would close what its earlier rule forwards.
+    type: bool
+    default: false
+    version_added: "0.10.0"
+  links:
+    description: The interface of each address in O(ports). For the other addresses, the node's routes tell.
+    type: dict
+    default: {}
+    version_added: "0.10.0"
+  previous:
+    description:
+      - The C(ports) and C(interfaces) of the previous run.
+      - The module does not fail for one of these that the node's own rules have closed since.
+    type: dict
+    default: {}
+    version_added: "0.10.0"
+  code:
+    description: Internal. The module's action passes the code that makes the copy.
+    type: str
+    version_added: "0.10.0"
   state:
     description:
       - V(absent) removes what the module has added, and nothing else.
@@ -129,6 +155,12 @@ has_ufw:
   returned: success
   type: bool
   version_added: "0.3.0"
+notices:
+  description: What could not be tried, and what the node's owner should change.
+  returned: success
+  type: list
+  elements: str
+  version_added: "0.10.0"
 """
 
 import glob
@@ -141,21 +173,29 @@ from typing import Callable, Dict, List, NoReturn, Optional, Sequence, Tuple
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils import _bans as bans
-from ..module_utils import _nftables as nftables
-from ..module_utils import _packet_filter as rules
-from ..module_utils._admissions import admissions
+from ..module_utils._firewall import forms, iptables, nftables, services, ufw
+from ..module_utils._firewall.iptables import PROGRAMS
+from ..module_utils._firewall.nftables import NftRuleset
+from ..module_utils._firewall.openings import MARK, Openings, openings
+from ..module_utils._firewall.services import NftCommand
+from ..module_utils._firewall.trial import RulePlacer, load_package
 from ..module_utils._unexpected import run_module
 
-PROGRAMS = {4: "iptables", 6: "ip6tables"}
+_STALE_TABLE = (
+    "Notice: the configuration of nftables.service has a copy of cloudvip's table `{}`, as `nft list ruleset` saves "
+    "it. Each reload brings the old rules back, also after a teardown. Delete that table from the configuration."
+)
+_UNKNOWN_CHAIN = (
+    "The node's firewall was not changed: the chain {} filters packets, but cloudvip does not find it in {} or in the "
+    "files that it includes. Include its file by an absolute path, or set firewall_provider: none."
+)
 
 
 class FirewallChanges:
     """Runs programs on this node, collects the planned firewall changes, and applies them."""
 
-    def __init__(self, module: AnsibleModule, wanted: rules.Openings) -> None:
-        """Raises ValueError if an opening is invalid."""
-        self.wanted, self.traffic = wanted, admissions(module, wanted)
+    def __init__(self, module: AnsibleModule, wanted: Openings) -> None:
+        self.placer = RulePlacer(wanted, lambda: load_package(module.params["code"], module.tmpdir, "trial"))
         self.diff: List[Dict[str, str]] = []
         self._module = module
         self._steps: List[Callable[[], object]] = []
@@ -182,12 +222,12 @@ class FirewallChanges:
         self.diff.append(difference)
         self._steps += steps
 
-    def replace(self, path: Path, before: str, after: str, *tests: Callable[[], object]) -> None:
-        """Queue running `tests` and then writing the file, if its text differs. An empty `after` deletes the file."""
+    def replace(self, path: Path, before: str, after: str) -> None:
+        """Queue writing a file, if its text differs. An empty `after` deletes the file."""
         if before != after:
             names = {"before_header": str(path), "after_header": str(path)}
             step = partial(self._write, path, after) if after else path.unlink
-            self.change({**names, "before": before, "after": after}, *tests, step)
+            self.change({**names, "before": before, "after": after}, step)
 
     def apply(self) -> None:
         """Run all queued steps. Raises OSError."""
@@ -218,85 +258,114 @@ def read_loaded(changes: FirewallChanges, version: int) -> str:
     return changes.run(program, "-t", "filter") if changes.has(program) else ""
 
 
-def plan_loaded(changes: FirewallChanges, version: int, is_ufw: bool) -> None:
-    """Plan the iptables-restore call that puts cloudvip's rules into the loaded ruleset."""
-    program, loaded = PROGRAMS[version], read_loaded(changes, version)
-    table = rules.parse_iptables(loaded, program)
-    bans.refuse(rules.iptables_problems(table, version, changes.wanted, changes.traffic, is_ufw))
-    now = rules.edit_iptables(loaded, version, changes.wanted, is_ufw)
-    if now.commands:
+def plan_loaded(changes: FirewallChanges, version: int, loaded: str, edit: iptables.IptablesEdit) -> None:
+    """Plan the iptables-restore call that makes an edit of the loaded rules."""
+    if edit.commands:
+        program = PROGRAMS[version]
         names = {"before_header": f"{program}-save", "after_header": f"{program}-save"}
-        lines = "".join(f"{line}\n" for line in ("*filter", *now.commands, "COMMIT"))
+        lines = "".join(f"{line}\n" for line in ("*filter", *edit.commands, "COMMIT"))
         step = partial(changes.run, f"{program}-restore", "--wait", "--noflush", stdin=lines)
-        changes.change({**names, "before": loaded, "after": now.text}, step)
+        changes.change({**names, "before": loaded, "after": edit.text}, step)
 
 
-def plan_iptables(changes: FirewallChanges, files: Sequence[Tuple[int, str]]) -> None:
-    """Plan the changes to the files that restore the iptables rules at boot, and to the loaded rules."""
+def plan_iptables(changes: FirewallChanges, files: Sequence[Tuple[int, str]], beside_ufw: bool = False) -> None:
+    """Plan the changes to the loaded iptables rules, and to the files that restore them at boot."""
     for version in dict(files):
-        installed = changes.has(f"{PROGRAMS[version]}-restore")
-        for path in (Path(name) for file_version, name in files if file_version == version):
-            saved = read(path)
-            table = rules.parse_iptables(saved, str(path))
-            bans.refuse(rules.iptables_problems(table, version, changes.wanted, changes.traffic))
-            boot = rules.edit_iptables(saved, version, changes.wanted).text
-            test = partial(changes.run, f"{PROGRAMS[version]}-restore", "--wait", "--test", stdin=boot)
-            changes.replace(path, saved, boot, *([test] if installed else []))
-        plan_loaded(changes, version, is_ufw=False)
-
-
-def plan_ufw(changes: FirewallChanges) -> None:
-    """Plan the changes to ufw's files and loaded chains. Avoids `ufw reload`, which would change other rules too."""
-    files = [(version, name) for version, name in rules.UFW_FILES if os.path.exists(name)]
-    for version in dict(files):
+        program = PROGRAMS[version]
         texts = {name: read(Path(name)) for file_version, name in files if file_version == version}
-        user = rules.UFW_USER_FILES[version]
-        table = rules.ufw_table(version, {**texts, user: read(Path(user))})
-        bans.refuse(rules.iptables_problems(table, version, changes.wanted, changes.traffic, is_ufw=True))
+        edited = {}
         for name, saved in texts.items():
-            changes.replace(Path(name), saved, rules.edit_iptables(saved, version, changes.wanted, is_ufw=True).text)
-        plan_loaded(changes, version, is_ufw=True)
+            table = iptables.parse(saved, version, name)
+            rules = changes.placer.place(forms.of_iptables(name, version, saved, table))
+            edited[name] = iptables.edit(saved, table, rules).text
+            if edited[name] != saved and changes.has(f"{program}-restore"):
+                changes.run(f"{program}-restore", "--wait", "--test", stdin=edited[name])
+
+        loaded = read_loaded(changes, version)
+        tried = forms.without_ufw(loaded, "".join(texts.values())) if beside_ufw else loaded
+        table, of_tried = (
+            iptables.within(iptables.parse(text, version, program), lambda chain: not ufw.is_own_chain(chain))
+            for text in (loaded, tried)
+        )
+        rules = changes.placer.place(forms.of_iptables(f"the loaded rules of {program}", version, tried, of_tried))
+        for name, saved in texts.items():
+            changes.replace(Path(name), saved, edited[name])
+        plan_loaded(changes, version, loaded, iptables.edit(loaded, table, rules))
 
 
-def read_included(pattern: str) -> Dict[str, str]:
+def plan_ufw(changes: FirewallChanges, beside_iptables: bool = False) -> None:
+    """Plan the changes to ufw's files and loaded chains. Avoids `ufw reload`, which would change other rules too."""
+    for version, program in PROGRAMS.items():
+        texts = {path: read(Path(path)) for path in ufw.paths(version).values() if os.path.exists(path)}
+        if not texts:
+            continue
+        rules = changes.placer.place(forms.of_ufw_files(version, texts, read(Path(ufw.DEFAULTS))))
+        for path, text in forms.ufw_files(version, texts, rules).items():
+            changes.replace(Path(path), texts[path], text)
+
+        loaded = read_loaded(changes, version)
+        if re.search(r"(?m)^-A INPUT -j ufw6?-before-input$", loaded):
+            tried = forms.only_ufw(loaded) if beside_iptables else loaded
+            unmarked = forms.unmarked_in_ufw(version, texts)
+            table, of_tried = (
+                iptables.within(iptables.parse(text, version, program, unmarked), ufw.is_own_chain)
+                for text in (loaded, tried)
+            )
+            rules = changes.placer.place(
+                forms.of_loaded_ufw(f"the loaded rules of {program}", version, tried, of_tried)
+            )
+            plan_loaded(changes, version, loaded, iptables.edit(loaded, table, rules))
+
+
+def read_included(directories: Sequence[str], pattern: str) -> Dict[str, str]:
     """Return the text of each file that an include of nftables names. Raises OSError."""
-    names = sorted(glob.glob(os.path.join("/etc", pattern)))
-    return {
-        name if name == nftables.INCLUDE else os.path.realpath(name): read(Path(name))
-        for name in filter(os.path.isfile, names)
-    }
+    matches = (sorted(filter(os.path.isfile, glob.glob(os.path.join(each, pattern)))) for each in directories)
+    names = next(filter(None, matches), [])
+    return {name if name == nftables.INCLUDE else os.path.realpath(name): read(Path(name)) for name in names}
 
 
-def read_ruleset(changes: FirewallChanges, saved: nftables.NftRuleset) -> nftables.NftRuleset:
-    """Return the loaded tables that the configuration defines, or that have rules of cloudvip.
+def read_ruleset(changes: FirewallChanges, tables: Sequence[str]) -> Tuple[NftRuleset, NftRuleset]:
+    """Return these loaded tables, and the same with the others that have rules of cloudvip.
 
     Named sets come without their elements. nft 1.0 fetches those all the same, unless it lists the whole ruleset.
     """
     listed = changes.run("nft", "--handle", "--terse", "list", "ruleset") if changes.has("nft") else ""
-    text = "".join(
-        table
-        for table, family, name in re.findall(r"(?ms)^(table (\S+) (\S+) .*?^}\n)", listed)
-        if (family, name) in saved.tables or f'accept comment "{rules.MARK}' in table
-    )
-    loaded = nftables.NftRuleset(read_included).parse("", text)
-    loaded.hooks = {chain: hook for chain, hook in loaded.hooks.items() if chain[0] in saved.tables}
-    return loaded
+    texts = {name: text for text, name in re.findall(r"(?ms)^(table (\S+ \S+) .*?^}\n)", listed)}
+    named = [text for name, text in texts.items() if name in tables and not nftables.is_own_table(name)]
+    others = [text for text in texts.values() if text not in named and f'accept comment "{MARK}' in text]
+    found, with_others = (NftRuleset(lambda _pattern: {}).parse("", "".join(named + more)) for more in ([], others))
+    return found, with_others
 
 
-def plan_nftables(changes: FirewallChanges, configuration: str) -> None:
+def plan_nftables(changes: FirewallChanges, command: NftCommand) -> None:
     """Plan the changes to the loaded nftables rules, to the configuration's files, and to cloudvip's rule file."""
-    saved = nftables.NftRuleset(read_included).parse(configuration, read(Path(configuration)))
-    loaded = read_ruleset(changes, saved)
+    path = command.path
+    saved = NftRuleset(partial(read_included, command.directories)).parse(path, read(Path(path)))
+    changes.placer.notices += [_STALE_TABLE.format(each) for each in saved.tables if nftables.is_own_table(each)]
+    loaded, with_others = read_ruleset(changes, saved.tables)
     # The configuration may declare a chain in a way that the parser does not know.
-    for (table, chain), hook in loaded.hooks.items():
-        saved.hooks.setdefault((table, chain), hook)
-    texts = nftables.files(saved, nftables.groups(saved, changes.wanted, changes.traffic))
-    commands = nftables.commands(loaded, nftables.groups(loaded, changes.wanted, changes.traffic))
+    saved.hooks = {**loaded.hooks, **saved.hooks}
+    form = forms.of_nftables(path, saved, path, command.options)
+    try:
+        loaded_rules = changes.placer.place(forms.of_nftables("the loaded rules", loaded, "", ()))
+    except ValueError:
+        # If the configuration has the same fault, the refusal for it names the file and the line.
+        changes.placer.place(form)
+        raise
+    commands = nftables.commands(with_others, loaded_rules)
     if commands:
         changes.change({"prepared": commands}, partial(changes.run, "nft", "--file", "-", stdin=commands))
-    texts[configuration] = nftables.edit_configuration(texts[configuration], bool(texts[nftables.INCLUDE]))
-    for path, text in texts.items():
-        changes.replace(Path(path), read(Path(path)), text)
+
+    rules = changes.placer.place(form)
+    for chain in {rule.wanted.chain for rule in rules if rule.wanted.chain[0] not in saved.tables}:
+        changes.fail(_UNKNOWN_CHAIN.format(" ".join(chain), path))
+    texts = nftables.files(saved, rules)
+    texts[path] = nftables.edit_configuration(texts[path], bool(texts[nftables.INCLUDE]))
+    present = {name: read(Path(name)) for name in texts}
+    if rules and texts != present:
+        changes.run("nft", *command.options, "--check", "--file", "-", stdin=form.written(rules))
+    for name, text in texts.items():
+        changes.replace(Path(name), present[name], text)
 
 
 def plan(changes: FirewallChanges, provider: Optional[str]) -> str:
@@ -305,33 +374,35 @@ def plan(changes: FirewallChanges, provider: Optional[str]) -> str:
     :param provider: None to remove all of cloudvip's rules
     """
     show = ("show", "--property=Id,ActiveState,UnitFileState,ExecStart")
-    units = rules.units(changes.run("systemctl", *show, rules.FIREWALLD, *rules.SAVED, rules.NFTABLES))
-    files = [(version, name) for version, name in rules.saved_rule_files(units) if os.path.exists(name)]
+    units = services.units(changes.run("systemctl", *show, services.FIREWALLD, *services.SAVED, services.NFTABLES))
+    files = [(version, name) for version, name in services.saved_rule_files(units) if os.path.exists(name)]
     if provider is None:
         # Look everywhere: the node may have used another firewall when the module added its rules.
-        every = [file for saved in rules.SAVED.values() for file in saved.items() if os.path.exists(file[1])]
+        every = [file for saved in services.SAVED.values() for file in saved.items() if os.path.exists(file[1])]
         plan_iptables(changes, every)
-        plan_nftables(changes, rules.configuration(units) or nftables.CONFIGURATION)
+        plan_nftables(changes, services.nft_command(units) or NftCommand(nftables.CONFIGURATION))
         plan_ufw(changes)
-        return rules.detect(units, files)
-    if provider == "ufw" and not os.path.exists(rules.UFW_SETTINGS):
-        changes.fail(f"provider ufw: expected it to be installed, but there is no {rules.UFW_SETTINGS}")
+        return services.detect(units, files)
+    if provider == "ufw" and not os.path.exists(ufw.SETTINGS):
+        changes.fail(f"provider ufw: expected it to be installed, but there is no {ufw.SETTINGS}")
     # Users enable ufw in addition to their image's firewall, and a packet then has to pass both.
-    has_ufw = provider == "ufw" or (provider == "auto" and rules.is_ufw_enabled(read(Path(rules.UFW_SETTINGS))))
-    if has_ufw:
-        plan_ufw(changes)
+    has_ufw = provider == "ufw" or (provider == "auto" and ufw.is_enabled(read(Path(ufw.SETTINGS))))
     if provider == "auto":
-        provider = rules.detect(units, files)
+        provider = services.detect(units, files)
+    if has_ufw:
+        plan_ufw(changes, beside_iptables=bool(files))
     if provider == "iptables":
         if not files:
-            names = ", ".join(name for saved in rules.SAVED.values() for name in saved.values())
+            names = ", ".join(name for saved in services.SAVED.values() for name in saved.values())
             changes.fail(f"provider iptables: expected a service that has loaded one of the files {names}")
-        plan_iptables(changes, files)
+        plan_iptables(changes, files, ufw.is_enabled(read(Path(ufw.SETTINGS))))
     if provider == "nftables":
-        configuration = rules.configuration(units)
-        if configuration is None or not rules.active(units, rules.NFTABLES):
-            changes.fail(f"provider nftables: expected {rules.NFTABLES} to have loaded its rules, but it is not active")
-        plan_nftables(changes, configuration)
+        command = services.nft_command(units)
+        if command is None or not services.active(units, services.NFTABLES):
+            changes.fail(
+                f"provider nftables: expected {services.NFTABLES} to have loaded its rules, but it is not active"
+            )
+        plan_nftables(changes, command)
     return "ufw" if has_ufw and provider == "none" else provider
 
 
@@ -361,24 +432,29 @@ def main() -> None:
                     **{name: {"type": "str", "required": True} for name in ("address", "ports", "source")},
                 },
             },
+            "yields_forwarding": {"type": "bool", "default": False},
+            "links": {"type": "dict", "default": {}},
+            "previous": {"type": "dict", "default": {}},
+            "code": {"type": "str", "no_log": True},
             "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
         },
         supports_check_mode=True,
     )
     is_present = module.params["state"] == "present"
     try:
-        changes = FirewallChanges(module, rules.openings(module.params) if is_present else rules.Openings())
+        changes = FirewallChanges(module, openings(module.params) if is_present else Openings())
         provider = plan(changes, module.params["provider"] if is_present else None)
         # Debian keeps ufw.conf when the packages are removed, so ignore the file if iptables is gone.
-        settings = read(Path(rules.UFW_SETTINGS)) if changes.has("iptables") else ""
-        has_ufw = rules.is_ufw_enabled(settings) or (bool(settings) and provider in ("ufw", "none"))
+        settings = read(Path(ufw.SETTINGS)) if changes.has("iptables") else ""
+        has_ufw = ufw.is_enabled(settings) or (bool(settings) and provider in ("ufw", "none"))
         if not module.check_mode:
             changes.apply()
     except OSError as error:
         module.fail_json(msg=f"{error.filename}: {error.strerror}")
     except ValueError as error:
         module.fail_json(msg=str(error))
-    module.exit_json(changed=bool(changes.diff), provider=provider, has_ufw=has_ufw, diff=changes.diff)
+    notices = list(dict.fromkeys(changes.placer.notices))
+    module.exit_json(changed=bool(changes.diff), provider=provider, has_ufw=has_ufw, notices=notices, diff=changes.diff)
 
 
 if __name__ == "__main__":

@@ -42,6 +42,8 @@ MARKS = {
         "/etc/firewalld/policies/cloudvip-forward.xml": "<short>cloudvip-forward</short>",
         "/etc/firewalld/policies/cloudvip-bans.xml": "<short>cloudvip-bans</short>",
         "/etc/firewalld/policies/cloudvip-ports.xml": "<short>cloudvip-ports</short>",
+        "/etc/firewalld/policies/cloudvip-out.xml": "<short>cloudvip-out</short>",
+        "/etc/firewalld/ipsets/cloudvip-routed.xml": "<short>cloudvip-routed</short>",
     },
     "vip_agent": {
         "/usr/sbin/cloudvip": _ARCHIVE,

@@ -7,20 +7,18 @@ The package `cloudvip_check_trial` runs on each node and returns a report. `repo
 
 from __future__ import annotations
 
-import io
 import ipaddress
 import json
-import zipfile
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
 from ...module_utils._sealed import sealed_checks
-from .._base.paths import AGENT
 from .._base.types import Model
 from .._engines import engine_of
 from .._model.checks import as_service_check, process_remedy
 from .._model.services import disk_of
+from .shipping import archive
 
 Reports = Mapping[str, Mapping[str, Any]]
 
@@ -55,13 +53,9 @@ class CheckReview:
     files: list[dict[str, str]] = field(default_factory=list)
 
 
-def archive() -> bytes:
-    """Return a zip file with the modules of the agent that the trial needs, so that it runs before the installation."""
-    packed = io.BytesIO()
-    with zipfile.ZipFile(packed, "w") as target:
-        for name in _MODULES:
-            target.writestr(f"{name}.py", (AGENT / f"{name}.py").read_bytes())
-    return packed.getvalue()
+def packed_code() -> str:
+    """Return the modules of the agent that the trial needs, so that it runs before the installation."""
+    return archive(_MODULES)
 
 
 def request(model: Model) -> dict[str, Any]:

@@ -120,10 +120,12 @@ class Settings:
     forwarding: str = setting(
         "auto",
         "The traffic that the firewall of routers forwards. V(routed) is IPv4 between the routed interfaces, and "
-        "V(all) is everything that a node forwards. With V(none), the nodes do not become routers. V(auto) is "
-        "V(routed) for a cluster with PODs, or with a VIP that has routes, networks, snat or isolated. It is refused "
-        "if only a group's VIPs in several subnets suggest routers, or if the routers forward everything now.",
-        choices=("auto", "routed", "all", "none"),
+        "V(all) is everything that a node forwards. With V(own), the nodes route, and your own firewall rules say "
+        "what is forwarded. With V(none), the nodes do not become routers. V(auto) is V(routed) for a cluster with "
+        "PODs, or with a VIP that has routes, networks, snat or isolated, but V(own) on a node whose rules forward "
+        "between the VIPs' interfaces already. It is refused if only a group's VIPs in several subnets suggest "
+        "routers, or if it would change what the routers forward now.",
+        choices=("auto", "routed", "all", "own", "none"),
     )
     pods: object = setting(
         [],

@@ -184,6 +184,8 @@ class Model(TypedDict, total=False):
 
     router: bool
     forwarding: str
+    # Whether a firewall that forwards by its own rules gets no rule for forwarding, as `cloudvip_forwarding` is auto.
+    yields_forwarding: bool
     routed_groups: list[str]
     has_routes: bool
     sync_connections: bool

@@ -120,6 +120,8 @@ def build(raw: object, settings: Settings) -> Model:
         ],
         "absent": [_as_data(vip, bindings[vip.name]) for vip in vips if vip.state == "absent"],
     }
+    if model["router"] and settings.forwarding == "auto":
+        model["yields_forwarding"] = True
     if links := heartbeat_links(talking, ports, bindings):
         model["heartbeat_links"] = links
     if removed_services:

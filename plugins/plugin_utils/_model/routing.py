@@ -88,11 +88,12 @@ def layout_of(vips: Sequence[VipEntry], bindings: Bindings, ports: Ports, proble
 
 
 def forwarding_of(settings: Settings) -> str:
-    """Return the forwarding mode. `auto` becomes `all` for existing routers that forward everything, else `routed`."""
+    """Return the forwarding mode. `auto` becomes `all` or `own` for routers that have that now, else `routed`."""
     if settings.forwarding != "auto":
         return settings.forwarding
     sites = [fact.get("site") or {} for fact in (settings.facts or {}).values() if fact and fact.get("vips")]
-    return "all" if "all" in map(_migrations.forwarding, sites) else "routed"
+    present = set(map(_migrations.forwarding, sites))
+    return next((mode for mode in ("all", "own") if mode in present), "routed")
 
 
 def loose_interfaces_of(model: Model, settings: Settings) -> Model:
@@ -116,7 +117,7 @@ def unnamed_forwarding(model: Model, settings: Settings) -> list[str]:
 
     `build` accepts such an inventory, so that the cluster can still be examined and torn down.
     """
-    if not model["router"] or one_of(settings.forwarding, ("routed", "all", "none")):
+    if not model["router"] or one_of(settings.forwarding, ("routed", "all", "own", "none")):
         return []
     vips = [*(vip for group in model["groups"] for vip in group["vips"]), *model.get("unattached", ())]
     has_pods = any(vip["subnet_id"] for vip in vips if vip["state"] == "present")
@@ -126,16 +127,19 @@ def unnamed_forwarding(model: Model, settings: Settings) -> list[str]:
     sites = [fact.get("site") or {} for fact in (settings.facts or {}).values() if fact and fact.get("vips")]
     if is_declared:
         reason = "their firewall forwards everything now, also to VPNs and containers"
+        reason = "their own rules say that now" if model["forwarding"] == "own" else reason
         narrower = "To forward only IPv4 between the interfaces with VIPs, write `cloudvip_forwarding: routed`"
     else:
         reason = f"group {model['routed_groups'][0]} has VIPs in several subnets"
         reason += ", between which the nodes forward now" * any(site.get("router", True) for site in sites)
         narrower = "For a proxy or a server, which keeps its subnets apart, write `cloudvip_forwarding: none`"
-    routers = "routers that go on forwarding everything" if model["forwarding"] == "all" else "routers"
+    kinds = {"all": "routers that go on forwarding everything", "own": "routers that go on with your own rules"}
+    routers = kinds.get(model["forwarding"], "routers")
+    own = " If your own firewall rules are to say what is forwarded, write `own`." * (model["forwarding"] != "own")
     return [
         f"cloudvip_forwarding is auto or not set: expected what the nodes of cluster {model['cluster']} are to "
-        f"forward, as {reason}. {narrower}. For {routers}, write `cloudvip_forwarding: {model['forwarding']}`. "
-        "See docs/routers.md#what-the-firewall-forwards"
+        f"forward, as {reason}. {narrower}. For {routers}, write `cloudvip_forwarding: {model['forwarding']}`."
+        f"{own} See docs/routers.md#what-the-firewall-forwards"
     ]
 
 
@@ -146,7 +150,9 @@ def _refuse_routing(vips: Sequence[VipEntry], settings: Settings, problems: Prob
         keys = {"routes": vip.routes, **vip.router_settings._asdict()}
         needs += [f"{key} of {vip.name}" for key, value in keys.items() if value]
     if needs:
-        problems.add("cloudvip_forwarding", "none", f"auto, routed or all, as only routers have {', '.join(needs[:5])}")
+        problems.add(
+            "cloudvip_forwarding", "none", f"auto, routed, all or own, as only routers have {', '.join(needs[:5])}"
+        )
 
 
 def _routed_groups(vips: Sequence[VipEntry], bindings: Bindings) -> list[str]:

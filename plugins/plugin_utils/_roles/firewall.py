@@ -8,7 +8,8 @@ from collections.abc import Iterator
 from contextlib import suppress
 from typing import Any
 
-from ...module_utils._firewalld_bans import LAST
+from ...module_utils._firewall.firewalld_layout import BLOCK, LAST
+from .._agent.shipping import firewall_trial
 from .._agent.site import site
 from .._base.action import Action
 from .._base.problems import RefusalError
@@ -21,7 +22,15 @@ from .role import RolePlanner
 _FIREWALLD = "firewalld.service"
 _RULES_DIFFER = "update the firewall's rules"
 # What the module firewalld_policies reports of a newly installed firewalld.
-_NEW_FIREWALLD = {"closed_zones": [], "ban_zones": ["block", "drop"], "priority": LAST}
+_NEW_FIREWALLD = {
+    "closed_zones": [],
+    "routed_entries": [],
+    "ban_zones": [BLOCK],
+    "forward_ban_zones": [BLOCK],
+    "priority": LAST,
+    "stops_outgoing": False,
+    "notices": [],
+}
 # The keys of a node's stored `site` on which its firewall rules depend.
 _OPENED_BY = ("program", "engine", "addresses", "ports", "router", "forwarding", "interfaces")
 _CYCLE = (
@@ -60,13 +69,13 @@ class FirewallPlanner(RolePlanner):
             raise RefusalError(
                 "\n- ".join(["firewalld drops the answers to connections that it has not seen.", *split])
             )
-        routed = [] if plan["forwards_all"] else plan["interfaces"]
-        admitted = {key: plan[key] for key in ("peers", "services", "ports")}
-        admitted |= {"forward": plan["router"], "interfaces": routed}
-        plan |= {**_NEW_FIREWALLD, "routed": routed, "admitted": admitted}
+        admitted = plan["admitted"]
+        routed = admitted["interfaces"]
+        of_firewalld = {**_NEW_FIREWALLD, "needed_ports": plan["ports"], "bound_interfaces": plan["interfaces"]}
+        plan |= of_firewalld
         if plan["firewalld_runs"] and provider in ("auto", "firewalld"):
             found = self._predict("firewalld_policies", policies={}, interfaces=plan["interfaces"], openings=admitted)
-            plan |= {key: found[key] for key in _NEW_FIREWALLD if routed or key != "closed_zones"}
+            plan |= {key: found[key] for key in of_firewalld}
         if provider == "firewalld" and routed and not (plan["firewalld_runs"] or task.check_mode):
             # Allow all forwarding, so that starting firewalld does not cut off the traffic that the node forwards now.
             # The role plans again once firewalld runs and its zones are known.
@@ -75,6 +84,7 @@ class FirewallPlanner(RolePlanner):
             return {**plan, "provider": provider, "has_ufw": False, "lacks_rules": False}
         found = self._predict("packet_filter", provider=provider, **admitted)
         has_ufw = provider in ("auto", "ufw") and found["has_ufw"]
+        plan["notices"] = [*plan["notices"], *found["notices"]]
         return {**plan, "provider": found["provider"], "has_ufw": has_ufw, "lacks_rules": found["changed"]}
 
     def _refuse_ordering_cycle(self) -> None:
@@ -95,6 +105,7 @@ class FirewallPlanner(RolePlanner):
         active = firewall_opening.active_opening(stored, fact, task.node)
         kept = active if keep_open else None
         plan = firewall_opening.plan(self.model, task.node, states, bool(switch(self.input("pcs"))), kept)
+        plan["admitted"] = firewall_opening.admitted(self.model, task.node, plan, active)
         plan["former_interfaces"] = firewall_opening.former_interfaces(active, plan["interfaces"], fact)
         plan["ban_advice"] = ban_daemons.advice(states, self.model["addresses"].values()) if plan["services"] else []
         return {**plan, "firewalld_runs": states[_FIREWALLD] == "active"}
@@ -103,14 +114,19 @@ class FirewallPlanner(RolePlanner):
         """Yield a reason to run the role if the active firewall rules or firewalld policies differ from the plan."""
         if self.planned["lacks_rules"] or self.planned["has_previous_engine"]:
             yield _RULES_DIFFER
+        else:
+            # The role, which shows them otherwise, may not run.
+            for notice in self.planned["notices"]:
+                self.task.progress(notice)
         if self.planned["provider"] == "firewalld" and self.planned["firewalld_runs"]:
-            arguments = {"policies": self.internal("policies"), "interfaces": self.planned["interfaces"]}
+            arguments = {"policies": self.internal("policies"), "interfaces": self.planned["bound_interfaces"]}
             found = self._predict("firewalld_policies", openings=self.planned["admitted"], **arguments)
             if found["changed"]:
                 yield f"reload {_FIREWALLD}" if ["--reload"] in found["commands"] else _RULES_DIFFER
 
     def _predict(self, module: str, **options: Any) -> dict[str, Any]:
-        return self.task.module_or_refuse(f"cloudvip.ha.{module}", options, check_mode=True)
+        arguments = {**options, "code": firewall_trial()}
+        return self.task.module_or_refuse(f"cloudvip.ha.{module}", arguments, check_mode=True)
 
     def _read_state(self) -> tuple[dict[str, str], str]:
         """Return the systemd states of the engines, firewalld and ban daemons, and the JSON of the stored `Opening`."""

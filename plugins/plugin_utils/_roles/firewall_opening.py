@@ -62,12 +62,13 @@ def plan(model: Model, node: str, states: Mapping[str, str], pcs: bool, kept: Op
         if name == model["engine"] or (may_replace and engine.traffic and states.get(engine.units[0]) == "active")
     ]
     commands = [PCS] if pcs and any(engine.has_pcs for engine in engines) else []
+    forwards = model["router"] and model.get("forwarding") != "own"
     wanted = Opening(
         [model["addresses"][other] for other in model["nodes"] if other != node],
         _services([*(each for engine in engines for each in engine.traffic), *traffic_of(model), *commands]),
-        model["router"],
-        _routed(model, node) if model["router"] else [],
-        model["router"] and model.get("forwarding") != "routed",
+        forwards,
+        _routed(model, node) if forwards else [],
+        forwards and model.get("forwarding") != "routed",
         vip_ports(model),
     )
     opening = wanted.union(kept or wanted)
@@ -77,6 +78,20 @@ def plan(model: Model, node: str, states: Mapping[str, str], pcs: bool, kept: Op
         "needed": _needed(model, opening),
         "has_previous_engine": len(engines) > 1,
         "closes_later": len(engines) > 1 or opening != wanted,
+    }
+
+
+def admitted(model: Model, node: str, opening: Mapping[str, Any], active: Opening) -> dict[str, Any]:
+    """Return the options of the module packet_filter for the fields of an `Opening`. active: that of the last run."""
+    vips = [vip for group in model.get("groups", ()) for vip in group["vips"] if vip.get("ports")]
+    bindings = {vip["address"]: vip.get("bindings", {}).get(node) for vip in vips}
+    return {
+        **{key: opening[key] for key in ("peers", "services", "ports")},
+        "forward": opening["router"],
+        "interfaces": [] if opening["forwards_all"] else opening["interfaces"],
+        "yields_forwarding": bool(model.get("yields_forwarding")) and not opening["forwards_all"],
+        "links": {address: binding["interface"] for address, binding in bindings.items() if binding},
+        "previous": {"ports": active.ports, "interfaces": active.interfaces},
     }
 
 
@@ -98,7 +113,7 @@ def active_opening(stored: str, fact: Mapping[str, Any], node: str) -> Opening:
     with suppress(ValueError, TypeError):
         return Opening(**json.loads(stored))
     site: Any = fact.get("site") or {}
-    is_router = bool(site.get("router"))
+    is_router = bool(site.get("router")) and site.get("forwarding") != "own"
     first = [fact["vnics"][0]["interface"]] if site.get("has_routes") else []
     return Opening(
         [address for name, address in site.get("addresses", {}).items() if name != node],

@@ -9,9 +9,17 @@
     peers: "{{ __firewall_plan.peers }}"
     services: "{{ __firewall_plan.services }}"
     forward: "{{ __firewall_plan.router }}"
-    interfaces: "{{ __firewall_plan.routed }}"
+    interfaces: "{{ __firewall_plan.admitted.interfaces }}"
+    yields_forwarding: "{{ __firewall_plan.admitted.yields_forwarding }}"
     ports: "{{ __firewall_plan.ports }}"
+    links: "{{ __firewall_plan.admitted.links }}"
+    previous: "{{ __firewall_plan.admitted.previous }}"
   when: __firewall_plan.lacks_rules
+
+- name: Show what could not be tried, and what the firewall's owner should change
+  ansible.builtin.debug:
+    msg: "{{ __firewall_plan.notices }}"
+  when: __firewall_plan.notices | length > 0 and not __firewall_plan.closes_later
 
 # The message is the same on all nodes, so that the summary of the run shows it only once.
 - name: Show which ports to open by hand if no supported firewall was found
@@ -38,7 +46,7 @@
 - name: Load the firewalld policies that differ from the running configuration
   cloudvip.ha.firewalld_policies:
     policies: "{{ __firewall_policies }}"
-    interfaces: "{{ __firewall_plan.interfaces }}"
+    interfaces: "{{ __firewall_plan.bound_interfaces }}"
     openings: "{{ __firewall_plan.admitted }}"
     former_interfaces: "{{ __firewall_plan.former_interfaces }}"
   when: __firewall_has_firewalld and (__firewall_plan.firewalld_runs or not ansible_check_mode)

@@ -13,7 +13,7 @@
 
 - name: Remove | Unload the policies that firewalld has loaded
   cloudvip.ha.firewalld_policies:
-    policies: {cloudvip-peers: '', cloudvip-fw-bans: '', cloudvip-forward: '', cloudvip-bans: '', cloudvip-ports: ''}
+    policies: {cloudvip-peers: '', cloudvip-out: '', cloudvip-fw-bans: '', cloudvip-forward: '', cloudvip-bans: '', cloudvip-ports: ''}
     unload: true
   register: firewall_unloaded
   when: __firewall_filter.provider == 'firewalld'

@@ -3,7 +3,11 @@
 
 # These policy files are written only on a node with firewalld. They admit the other nodes' heartbeat (peers), what a router forwards (forward), and
 # the VIPs' ports (ports). The two policies of bans keep the sources that the owner's zones drop out of the last two.
+# Two files are written only where they are needed: for the heartbeat that a policy of the owner's would stop (out), and for a router's interfaces
+# in zones that can be deleted (routed).
 __firewall_files:
+  - {src: cloudvip-routed.xml.j2, dest: /etc/firewalld/ipsets/cloudvip-routed.xml, when: "{{ __firewall_plan.routed_entries is truthy }}"}
+  - {src: cloudvip-out.xml.j2, dest: /etc/firewalld/policies/cloudvip-out.xml, when: "{{ __firewall_plan.stops_outgoing }}"}
   - {src: cloudvip-peers.xml.j2, dest: /etc/firewalld/policies/cloudvip-peers.xml, when: "{{ __firewall_has_firewalld }}"}
   - {src: cloudvip-fw-bans.xml.j2, dest: /etc/firewalld/policies/cloudvip-fw-bans.xml, when: "{{ __firewall_has_firewalld }}"}
   - {src: cloudvip-forward.xml.j2, dest: /etc/firewalld/policies/cloudvip-forward.xml, when: "{{ __firewall_has_firewalld }}"}
@@ -29,6 +33,7 @@ __firewall_has_ufw: "{{ __firewall_plan.has_ufw }}"
 
 __firewall_policies:
   cloudvip-peers: "{{ lookup('cloudvip.ha.template', 'cloudvip-peers.xml.j2') }}"
+  cloudvip-out: "{{ lookup('cloudvip.ha.template', 'cloudvip-out.xml.j2') if __firewall_plan.stops_outgoing else '' }}"
   cloudvip-fw-bans: "{{ lookup('cloudvip.ha.template', 'cloudvip-fw-bans.xml.j2') }}"
   cloudvip-forward: "{{ lookup('cloudvip.ha.template', 'cloudvip-forward.xml.j2') }}"
   cloudvip-bans: "{{ lookup('cloudvip.ha.template', 'cloudvip-bans.xml.j2') }}"

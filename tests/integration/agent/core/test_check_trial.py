@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import base64
 import json
 import os
 import shutil
@@ -13,7 +14,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.check_trial import archive
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.check_trial import packed_code
 from cloudvip.base.config import Reader
 from cloudvip.base.state import State
 from cloudvip.core.checks import LOCKED_OUT, load, parse, run_checks_as_user
@@ -81,7 +82,7 @@ def test_health_checks_still_run_if_the_installed_cloudvip_command_is_too_old_fo
     file = tmp_path / "checks.json"
     file.write_text(json.dumps({"user": "nobody", "checks": [script("up", "/bin/true"), script("down", "/bin/false")]}))
     # As on a node, the checks' user cannot import from the trial's archive.
-    (tmp_path / "trial.zip").write_bytes(archive())
+    (tmp_path / "trial.zip").write_bytes(base64.b64decode(packed_code()))
     tmp_path.chmod(0o700)
     code = (
         "import sys; sys.path.insert(0, 'trial.zip'); from cloudvip.core import checks;"

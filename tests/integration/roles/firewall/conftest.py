@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The fixtures `host`, a node with each kind of firewall, and `release`."""
+"""The fixtures `host`, a node with each kind of firewall, and the files of earlier releases."""
 
 from __future__ import annotations
 
@@ -25,4 +25,12 @@ def release(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """The files of 0.8.0, which put its rules before some bans."""
     directory = tmp_path_factory.mktemp("release")
     unpack("3bb9b85a", directory)
+    return directory
+
+
+@pytest.fixture(scope="session")
+def last_release(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """The files of 0.9.0, which added its rules also where they lifted a limit."""
+    directory = tmp_path_factory.mktemp("release")
+    unpack("978522ec", directory)
     return directory

@@ -61,7 +61,8 @@ class FirewalldHost(PackagedHost):
     def __init__(self, root: Path) -> None:
         super().__init__(root, "firewalld")
         shutil.copy(UNPACKED / "etc/firewalld/firewalld.conf", self.etc / "firewalld")
-        (self.etc / "firewalld/zones").mkdir()
+        for name in ("zones", "ipsets"):
+            (self.etc / "firewalld" / name).mkdir()
         (root / "bus.conf").write_text(_BUS_SETTINGS)
         self.environment["DBUS_SYSTEM_BUS_ADDRESS"] = _BUS
         self._daemons = ExitStack()
@@ -88,13 +89,15 @@ class FirewalldHost(PackagedHost):
 
     def open(self, openings: dict[str, Any], release: Path | None = None) -> dict[str, Any]:
         """Write and load the policies as the role does, without the cost of a play."""
-        routed = ["far", "near"] if openings["forward"] else []
-        options = {"release": release, "interfaces": routed, **({} if release else {"openings": openings})}
+        routed = (openings["interfaces"] or ["far", "near"]) if openings["forward"] else []
+        has_option = not release or (release / "plugins/module_utils/_bans.py").exists()
+        options = {"release": release, "interfaces": routed, **({"openings": openings} if has_option else {})}
         found = self.module("firewalld_policies", check=True, policies={}, **options)
         if found.get("failed"):
             return found
         plan = {**openings, **found, "forwards_all": routed and not openings["interfaces"], "ports_priority": 100}
         plan["closed_zones"] = openings["interfaces"] and found["closed_zones"]
+        options["interfaces"] = found.get("bound_interfaces", routed)
         templates = Environment(loader=FileSystemLoader((release or ROOT) / "templates/firewall"), trim_blocks=True)
         templates.filters["comment"] = lambda *_: ""
         policies = {
@@ -102,6 +105,11 @@ class FirewalldHost(PackagedHost):
             for name in sorted(templates.list_templates(["j2"]), key=lambda name: "bans" not in name)
             if name.endswith(".xml.j2")
         }
+        routed_set = policies.pop("cloudvip-routed", "")
+        if found.get("routed_entries"):
+            (self.etc / "firewalld/ipsets/cloudvip-routed.xml").write_text(routed_set)
+        if not found.get("stops_outgoing"):
+            policies.pop("cloudvip-out", "")
         for name, text in policies.items():
             (self.etc / f"firewalld/policies/{name}.xml").write_text(text)
         return self.module("firewalld_policies", policies=policies, **options)

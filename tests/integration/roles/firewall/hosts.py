@@ -15,6 +15,8 @@ from itertools import count, cycle
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.shipping import firewall_trial
+
 from lab.fabric import ns
 from tests.integration.playing import script
 from tests.unit.interpreter import ENVIRONMENT, ROOT, interpreter
@@ -200,6 +202,8 @@ class Host:
         self.environment: dict[str, str] = {}
         # Further arguments of `mount`, for each program that runs on the node.
         self.mounts: list[str] = []
+        # Python code that runs before each module.
+        self.preamble = ""
         self.source_ports = cycle(range(10000, 32000))
         self._files(program)
 
@@ -343,7 +347,13 @@ class Host:
             "args": [
                 *("nsenter", f"--net=/run/netns/{self.name}-{NODE}"),
                 *("unshare", "--mount", "--propagation", "private"),
-                *("sh", "-c", "".join(f"mount {each} && " for each in mounts) + 'exec "$@"', "sh", *argv),
+                *(
+                    "sh",
+                    "-c",
+                    "".join(f"mount {each} && " for each in mounts) + 'exec "$@"',
+                    "sh",
+                    *argv,
+                ),
             ],
             "env": {**ENVIRONMENT, **self.environment, "PATH": f"{self._bin}:/usr/sbin:/usr/bin:/sbin:/bin"},
             "cwd": ROOT / "collections",
@@ -403,10 +413,11 @@ class Host:
 
     def module(self, name: str, *, check: bool = False, release: Path | None = None, **options: Any) -> dict[str, Any]:
         """Run a module on the node, and return its result. `release` is a directory with another version's plugins."""
+        options |= {} if release else {"code": firewall_trial()}
         arguments = json.dumps({"ANSIBLE_MODULE_ARGS": {**options, "_ansible_check_mode": check}}).encode()
         package = "plugins" if release else "ansible_collections.cloudvip.ha.plugins"
         program = MODULE.format(path=str(release or ""), package=package, name=name, arguments=arguments)
-        said = self.run(str(interpreter()), stdin=program, check=False)
+        said = self.run(str(interpreter()), stdin=self.preamble + program, check=False)
         answer: dict[str, Any] = json.loads(said)
         return answer
 
@@ -477,11 +488,11 @@ class Host:
         assert found[4] == found[6]
         return {name: {what for who, what in found[4] if who == name} for name in (PEER, STRANGER)}
 
-    def connects(self, who: str, where: str, port: int, version: int) -> bool:
+    def connects(self, who: str, where: str, port: int, version: int, seconds: float = 0.5) -> bool:
         """Return whether a TCP connection from `who` to `where` succeeds."""
         with ns.socket_in(f"{self.name}-near", _family(version), socket.SOCK_STREAM) as client:
             client.bind((ADDRESSES[who][version == 6], 0))
-            return _connects(client, (ADDRESSES[where][version == 6], port))
+            return _connects(client, (ADDRESSES[where][version == 6], port), seconds)
 
     def forwards(self) -> set[int]:
         """Return the IP versions for which the node forwards the stranger's packets."""
@@ -507,8 +518,8 @@ def socket_of(user: int, netns: str | Path) -> socket.socket:
             os.seteuid(0)
 
 
-def _connects(client: socket.socket, address: tuple[str, int]) -> bool:
-    client.settimeout(0.5)
+def _connects(client: socket.socket, address: tuple[str, int], seconds: float) -> bool:
+    client.settimeout(seconds)
     try:
         client.connect(address)
     except OSError:

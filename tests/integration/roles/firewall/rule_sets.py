@@ -17,6 +17,14 @@ from tests.integration.roles.firewall.probes import SERVICES
 _SOURCES = [*ADDRESSES[STRANGER] * 3, *ADDRESSES[FAR], ADDRESSES[FORBIDDEN][0], "192.0.2.96/28", "198.51.100.0/24"]
 _TARGETS = {"input": [*ADDRESSES[VIP], ADDRESSES[NODE][0]], "forward": [*ADDRESSES[FAR], ADDRESSES[FORBIDDEN][0]]}
 HOOKS = tuple(_TARGETS)
+# A client that an accepting rule leaves out, and a port at which a rule admits only three connections.
+EXCEPTED = ADDRESSES[STRANGER][0]
+LIMITED = 444
+
+
+def filters_output(seed: int, is_open: bool) -> bool:
+    """Return whether a node sends only answers, and DNS."""
+    return Random(f"output {seed}").random() < 0.4 and not is_open
 
 
 class Rule(NamedTuple):
@@ -45,7 +53,11 @@ def draw_rule(random: Random, hook: str) -> Rule:
     protocol, port = random.choice(SERVICES) if random.random() < 0.35 else ("", 0)
     is_bare = not (source or destination or port)
     interface = random.choice(["near", "far", "far"]) if is_bare or random.random() < 0.15 else ""
-    action, negated = random.choice(["drop", "drop", "reject", "accept"]), bool(source) and random.random() < 0.05
+    # A rule that stops everything on the clients' interface is that interface's catch-all, and no ban.
+    interface = "far" if is_bare and hook == "input" else interface
+    action = random.choice(["drop", "drop", "reject", "accept"])
+    # An accepting rule that leaves out a source is a ban in another form, which the chains have as a `special`.
+    negated = bool(source) and random.random() < 0.05 and action != "accept"
     return Rule(action, source, negated, destination, protocol, port, interface, random.randrange(5))
 
 
@@ -59,18 +71,23 @@ class Chain(NamedTuple):
     :param ending: how the chain refuses the rest
     :param nesting: the verdict by which the base chain leaves the last rules and the ending to another chain, if any
     :param late: a rule behind the catch-all, if any
+    :param special: the name of a way in which the chain admits a port, with an exception or a limit
     """
 
     rules: list[Rule]
     ending: str
     nesting: str
     late: list[Rule]
+    special: str
 
 
 def draw_chain(random: Random, hook: str) -> Chain:
-    ending = random.choice(["policy", "reject", "reject", "drop", "logged", "by protocol", "jump", "new"])
+    ending = random.choice(["policy", "reject", "reject", "drop", "logged", "by protocol", "jump", "new", "odd"])
     late = [draw_rule(random, hook)._replace(action="drop")] if random.random() < 0.08 else []
-    return Chain(draw_rules(random, hook), ending, random.choice(["", "", "", "jump", "goto"]), late)
+    is_input = hook == "input"
+    nesting = random.choice(["", "", "", "jump", "goto", *["interface"] * is_input])
+    special = random.choice(["", "negated", "return", "map", "limit", "flood"]) if is_input else ""
+    return Chain(draw_rules(random, hook), ending, nesting, late, special)
 
 
 def _assemble(hook: str, chain: Chain, words: dict[str, list[str]], write, is_open: bool) -> dict[str, list[str]]:
@@ -82,7 +99,10 @@ def _assemble(hook: str, chain: Chain, words: dict[str, list[str]], write, is_op
     first, rest = (
         [line for each in part for line in each] for part in (lines[: count // 2], lines[count // 2 : count])
     )
-    rest += [*ending, *(line for each in lines[count:] for line in each)]
+    # What only the catch-all keeps out is banned all the same.
+    special = words.get(f"{chain.special} as a ban" if is_open else chain.special, [])
+    chains["only"] = words["only"]
+    rest += [*special, *ending, *(line for each in lines[count:] for line in each)]
     if chain.nesting:
         chains[f"more_{hook}"], rest = rest, [words[f"by {chain.nesting}"][0].format(f"more_{hook}")]
     return {**chains, hook: [*words["start"], *first, *rest]}
@@ -97,6 +117,20 @@ _NFT = {
     "by protocol": ["meta l4proto tcp reject with tcp reset", "meta l4proto udp reject", "reject"],
     "jump": ["jump refuse"],
     "new": ["ct state new counter reject"],
+    "odd": ["meta length > 20 update @seen { ip saddr } numgen inc mod 1 0 reject", "reject"],
+    "negated": [f"ip saddr != {EXCEPTED} tcp dport 443 accept"],
+    "negated as a ban": [f"ip saddr {EXCEPTED} tcp dport 443 drop"],
+    "only": [f"ip saddr {EXCEPTED} return", "meta nfproto ipv4 tcp dport 443 accept"],
+    "return": ["jump only"],
+    "return as a ban": [f"ip saddr {EXCEPTED} tcp dport 443 drop"],
+    "map": [f"ip saddr vmap {{ {EXCEPTED} : drop, 203.0.113.7 : continue }}"],
+    "map as a ban": [f"ip saddr {EXCEPTED} drop"],
+    "limit": [f"tcp dport {LIMITED} limit rate 1/hour burst 3 packets accept"],
+    "flood": [
+        f"tcp dport {LIMITED} ip saddr @flooders drop",
+        f"tcp dport {LIMITED} limit rate over 1/hour burst 2 packets add @flooders {{ ip saddr }}",
+    ],
+    "by interface": ['iifname "near" jump {}'],
     "by jump": ["jump {}"],
     "by goto": ["goto {}"],
 }
@@ -104,7 +138,8 @@ _NFT = {
 
 def nftables(seed: int, is_open: bool) -> dict[str, str]:
     """Return the files of nftables by their paths below /etc."""
-    random, sets = Random(seed), {}
+    random = Random(seed)
+    sets = dict.fromkeys(("seen", "flooders"), "type ipv4_addr; flags dynamic")
 
     def write(rule: Rule, chains: dict[str, list[str]], name: str) -> list[str]:
         header, source = "ip6" if rule.version == 6 else "ip", rule.source
@@ -130,6 +165,9 @@ def nftables(seed: int, is_open: bool) -> dict[str, str]:
         chains |= _assemble(hook, chain, _NFT, write, is_open)
         policy = "drop" if (random.random() < 0.5 or chain.ending == "policy") and not is_open else "accept"
         bases[hook] = f"type filter hook {hook} priority 0; policy {policy};"
+    if filters_output(seed, is_open):
+        bases["output"] = "type filter hook output priority 0; policy drop;"
+        chains["output"] = [*_NFT["start"], "udp dport 53 accept"]
     layout = random.choice(["blocks", "blocks", "one line", "commands", "included"])
     if layout == "commands":
         lines = ["add table inet own", *(f"add set inet own {name} {{ {text}; }}" for name, text in sets.items())]
@@ -156,8 +194,23 @@ _IPTABLES = {
     "by protocol": ["-p tcp -j REJECT --reject-with tcp-reset", "-p udp -j REJECT", "-j REJECT"],
     "jump": ["-j refuse"],
     "new": ["-m state --state NEW -j REJECT"],
+    "odd": ["-p tcp -m recent --set --name SCAN -j REJECT", "-m length --length 20: -j REJECT", "-j REJECT"],
+    "only": [],
+    "limit": [f"-p tcp --dport {LIMITED} -m limit --limit 1/hour --limit-burst 3 -j ACCEPT"],
+    "flood": [
+        f"-p tcp --dport {LIMITED} -m recent --rcheck --name FLOOD --hitcount 3 -j DROP",
+        f"-p tcp --dport {LIMITED} -m recent --set --name FLOOD",
+    ],
+    "by interface": ["-i near -j {}"],
     "by jump": ["-j {}"],
     "by goto": ["-g {}"],
+}
+_OF_IPV4 = {
+    "negated": [f"! -s {EXCEPTED} -p tcp --dport 443 -j ACCEPT"],
+    "negated as a ban": [f"-s {EXCEPTED} -p tcp --dport 443 -j DROP"],
+    "only": [f"-s {EXCEPTED} -j RETURN", "-p tcp --dport 443 -j ACCEPT"],
+    "return": ["-j only"],
+    "return as a ban": [f"-s {EXCEPTED} -p tcp --dport 443 -j DROP"],
 }
 
 
@@ -188,10 +241,13 @@ def iptables(seed: int, is_open: bool) -> dict[str, str]:
         random, chains, policies = Random(seed), {"refuse": ["-j REJECT"]}, {}
         for hook in HOOKS:
             chain = draw_chain(random, hook)
-            chains |= _assemble(hook, chain, _IPTABLES, write, is_open)
+            chains |= _assemble(hook, chain, _IPTABLES | (_OF_IPV4 if version == 4 else {}), write, is_open)
             chains[hook.upper()] = chains.pop(hook)
             drops = (random.random() < 0.5 or chain.ending == "policy") and not is_open
             policies[hook.upper()] = "DROP" if drops else "ACCEPT"
+        drops_output = filters_output(seed, is_open)
+        policies["OUTPUT"] = "DROP" if drops_output else "ACCEPT"
+        chains["OUTPUT"] = [*_IPTABLES["start"], "-p udp --dport 53 -j ACCEPT"] * drops_output
         lines = [f":{name} {policies.get(name, '-')} [0:0]" for name in chains]
         lines += [f"-A {name} {line}" for name in chains for line in chains[name]]
         files[f"iptables/rules.v{version}"] = "\n".join(["*filter", *lines, "COMMIT", ""])
@@ -219,6 +275,9 @@ def ufw(seed: int, is_open: bool) -> Iterator[tuple[str, str]]:
                 rule.protocol and f"port {rule.port} proto {rule.protocol}",
             ]
             yield "", " ".join(filter(None, words))
+        if random.random() < 0.3 and not is_open:
+            yield "", f"{'route' * (hook == 'forward')} deny from any"
+    yield "", f"default {'deny' if filters_output(seed, is_open) else 'allow'} outgoing"
 
 
 def _rich_rule(rule: Rule) -> str:
@@ -264,4 +323,6 @@ def firewalld(seed: int, is_open: bool) -> dict[str, str]:
             texts[f"policies/open-{hook}"] = policy("ACCEPT", 32767, ingress, egress, "")
         if is_open and banning:
             texts[f"policies/ban-{hook}"] = policy("DROP", 32766, f'<ingress-zone name="{banning}"/>', egress, "")
+    if filters_output(seed, is_open):
+        texts["policies/output"] = policy("DROP", -1, '<ingress-zone name="HOST"/>', "ANY", "")
     return {f"firewalld/{name}.xml": text.replace(' target="default"', "") for name, text in texts.items()}

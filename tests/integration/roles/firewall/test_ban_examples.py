@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -101,15 +102,17 @@ def test_a_ban_that_the_owner_adds_to_the_file_later_works_without_a_run(node: H
 
 @pytest.mark.parametrize("node", ["nftables"], indirect=True)
 def test_an_upgrade_that_would_close_a_port_is_refused_until_the_owner_accepts_it(node: Host, release: Path) -> None:
-    load_nftables(node, more='iifname "near" drop')
+    load_nftables(node, more="tcp dport 443 drop")
     node.open(SERVER, release)
     state = node.rules(), node.files()
 
-    assert '/etc/nftables.conf:8: iifname "near" drop' in node.open(SERVER)["msg"]
+    refusal = node.open(SERVER)["msg"]
+    assert "/etc/nftables.conf:8: tcp dport 443 drop" in refusal
     assert (node.rules(), node.files()) == state
 
     path = node.etc / "nftables.conf"
-    path.write_text(path.read_text().replace('iifname "near"', 'tcp dport 443 accept; iifname "near"'))
+    (pasted,) = re.findall("before that one: (.*)", refusal)
+    path.write_text(path.read_text().replace("tcp dport 443 drop", f"{pasted}; tcp dport 443 drop"))
     node.boot()
     assert node.open(SERVER)["changed"]
     assert (clients(node), passing(node, [HEARTBEAT])) == ({PEER}, {HEARTBEAT})
@@ -154,7 +157,8 @@ def test_ufw_keeps_its_bans_and_one_that_stands_behind_our_rule_is_refused(node:
 
 @SLOW
 @pytest.mark.parametrize("node", ["firewalld"], indirect=True)
-def test_a_source_that_joins_the_zone_drop_later_is_banned_and_saved_rules_of_ours_are_removed(node: Host) -> None:
+def test_a_source_that_joins_a_zone_for_bans_later_is_banned_and_saved_rules_of_ours_are_removed(node: Host) -> None:
+    node.run("sh", "-ec", "firewall-cmd --permanent --zone=drop --add-source=203.0.113.7; firewall-cmd --reload")
     earlier = {**SERVER, "ports": [{**PORT, "ports": "8443"}]}
     node.open(earlier)
     node.run("firewall-cmd", "--runtime-to-permanent")
@@ -163,9 +167,9 @@ def test_a_source_that_joins_the_zone_drop_later_is_banned_and_saved_rules_of_ou
     node.run("firewall-cmd", "--reload")
     node.open(SERVER)
 
-    node.run("firewall-cmd", "--zone=drop", f"--add-source={BANNED}")
-
-    assert clients(node) == {PEER}
+    for zone in ("drop", "block"):
+        node.run("firewall-cmd", f"--zone={zone}", f"--change-source={BANNED}")
+        assert clients(node) == {PEER}
 
 
 @SLOW
@@ -175,7 +179,7 @@ def test_firewalld_is_not_reloaded_if_that_would_lift_a_ban_that_is_not_permanen
     node.run("firewall-cmd", "--policy=own", f"--add-rich-rule={RICH_BAN.replace(BANNED, '203.0.113.7')}")
 
     message = node.open(SERVER)["msg"]
-    assert f"policy own: {RICH_BAN}" in message
+    assert "behind this ban (firewalld, policy own: ip saddr" in message
     assert "203.0.113.7" in message
     assert clients(node) == set()
 

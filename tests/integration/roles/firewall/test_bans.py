@@ -13,8 +13,8 @@ import pytest
 
 from tests.integration.roles.firewall import rule_sets
 from tests.integration.roles.firewall.daemons import real_host
-from tests.integration.roles.firewall.hosts import ADDRESSES, COROSYNC, NODE, PEER, VIP, Host
-from tests.integration.roles.firewall.probes import PROBES, SIDES, Probe, passing
+from tests.integration.roles.firewall.hosts import ADDRESSES, COROSYNC, NODE, PEER, STRANGER, VIP, Host
+from tests.integration.roles.firewall.probes import PROBES, SERVICES, SIDES, Probe, passing
 
 pytestmark = [pytest.mark.root]
 # For each firewall, the numbers of seeds that CI, `make test-all` and the soak run.
@@ -24,6 +24,12 @@ CASES = [
     for provider, (quick, more, count) in SEEDS.items()
     for seed in range(count)
 ]
+
+
+FROM_NODE = [
+    Probe(NODE, to, *service, version) for to in (PEER, STRANGER) for service in SERVICES for version in (4, 6)
+]
+ALL_PROBES = PROBES + FROM_NODE
 
 
 def draw_openings(seed: int) -> dict[str, Any]:
@@ -42,10 +48,13 @@ def draw_openings(seed: int) -> dict[str, Any]:
 
 
 def is_heartbeat(probe: Probe) -> bool:
-    return (probe.source, SIDES[probe.destination], probe.port) == (PEER, NODE, 5406)
+    is_between_nodes = (probe.source, SIDES[probe.destination]) == (PEER, NODE) or probe[:2] == (NODE, PEER)
+    return is_between_nodes and probe.port == 5406
 
 
 def is_named(probe: Probe, openings: dict[str, Any]) -> bool:
+    if probe.source == NODE:
+        return is_heartbeat(probe)
     if SIDES[probe.destination] != NODE:
         return openings["forward"] and (probe.version == 4 or not openings["interfaces"])
     return is_heartbeat(probe) or any(
@@ -58,7 +67,7 @@ def is_named(probe: Probe, openings: dict[str, Any]) -> bool:
 
 def is_judged(probe: Probe, provider: str, openings: dict[str, Any]) -> bool:
     """Return False for the exceptions that the role's README names."""
-    if SIDES[probe.destination] == NODE:
+    if NODE in (probe.source, SIDES[probe.destination]):
         # A peer reaches the cluster's ports at every address of the node.
         return not (is_heartbeat(probe) and probe.destination == VIP)
     # A zone of firewalld forwards both IP versions.
@@ -92,14 +101,20 @@ def configure(host: Host, seed: int, is_open: bool) -> None:
         (host.etc / name).write_text(text)
 
 
+def admitted_in_a_burst(host: Host) -> int:
+    """Return how many of eight connections the limited port admits."""
+    with host.serve(NODE, rule_sets.LIMITED):
+        return sum(host.connects(PEER, VIP, rule_sets.LIMITED, 4, seconds=0.05) for _ in range(8))
+
+
 @pytest.mark.parametrize(("provider", "seed"), CASES)
 def test_a_run_opens_what_the_inventory_names_and_lifts_no_ban(
-    tmp_path: Path, release: Path, record_property, provider: str, seed: int
+    tmp_path: Path, last_release: Path, record_property, provider: str, seed: int
 ) -> None:
-    """With an odd seed, `release` has run before."""
+    """With an odd seed, the last release has run before."""
     host = real_host(tmp_path, provider)
     openings = draw_openings(seed)
-    named = {probe for probe in PROBES if is_named(probe, openings)}
+    named = {probe for probe in ALL_PROBES if is_named(probe, openings)}
     # Only ufw needs the node's namespace to write its rules.
     if provider != "ufw":
         configure(host, seed, is_open=True)
@@ -107,39 +122,46 @@ def test_a_run_opens_what_the_inventory_names_and_lifts_no_ban(
         if provider == "ufw":
             configure(host, seed, is_open=True)
             host.boot()
-        unbanned = passing(host)
+        unbanned = passing(host, ALL_PROBES)
         configure(host, seed, is_open=False)
         host.boot()
-        before, original = passing(host), host.files()
+        before, original = passing(host, ALL_PROBES), host.files()
+        has_limit = any(f"dport {rule_sets.LIMITED} ".encode() in text for text in original.values())
+        limit = max(3, admitted_in_a_burst(host)) if has_limit else 8
         expected = before | (named & unbanned)
         if seed % 2:
-            assert not host.open(openings, release).get("failed")
+            host.open(openings, last_release)
             if seed % 4 == 1:
                 host.boot()
             # An upgrade does not split a running cluster.
-            expected |= set(filter(is_heartbeat, passing(host)))
+            expected |= set(filter(is_heartbeat, passing(host, ALL_PROBES)))
         state = host.rules(), host.files()
 
-        refusal = host.open(openings).get("msg")
+        answer = host.open(openings)
+        refusal = answer.get("msg")
 
+        assert not answer.get("notices")
         record_property("outcome", "refused" if refusal else f"{len(named - expected)} named and banned")
         if refusal:
             assert (host.rules(), host.files()) == state
-            assert re.search(r"(dropped by|would lift) (/etc/\S+:\d+|firewalld, )", refusal), refusal
+            assert re.search(
+                r"(dropped by|would lift) (/etc/\S+:\d+|firewalld, |nftables, chain |ip6?tables: )", refusal
+            ), refusal
             assert named - unbanned or "would lift" in refusal, refusal
             return
-        judged = {probe for probe in PROBES if is_judged(probe, provider, openings)}
+        judged = {probe for probe in ALL_PROBES if is_judged(probe, provider, openings)}
         for moment in ("after the run", "after a reboot"):
-            found = passing(host)
+            found = passing(host, ALL_PROBES)
             assert (found - expected) & judged == set(), f"opened {moment}"
             assert (expected - found) & judged <= to_banned(host), f"closed {moment}"
             assert host.open(openings).get("changed") is False, moment
             if moment == "after the run":
                 host.boot()
+        assert not has_limit or admitted_in_a_burst(host) <= limit
         assert not host.close().get("failed")
-        changed = passing(host) ^ before
+        changed = passing(host, ALL_PROBES) ^ before
         if provider == "firewalld":
             # The interfaces of a router stay in their zone.
-            assert {probe for probe in changed if SIDES[probe.destination] == NODE} == set()
+            assert {probe for probe in changed if NODE in (probe.source, SIDES[probe.destination])} == set()
         else:
             assert (changed, host.files()) == (set(), original)

@@ -27,6 +27,8 @@ zones = home / "zones"
 if arguments[0] == "call":
     if arguments[-1] == "getDefaultZone":
         print('s "public"')
+    elif "GetAll" in arguments:
+        print('a{{sv}} 2 "version" s "2.1.0" "state" s "RUNNING"')
     elif arguments[-1] == "getZones":
         print('as 3 "public" "block" "drop"')
     elif arguments[-1] in ("block", "drop"):
@@ -44,7 +46,7 @@ if arguments[0] == "call":
         print("as", quoted([policy.name for policy in home.iterdir() if policy.name.startswith(("allow", "cloudvip"))]))
     else:
         rules = quoted((home / arguments[-1]).read_text().splitlines())
-        ingress, priority = (["block", "drop"], 32766) if "bans" in arguments[-1] else (["ANY"], 32767)
+        ingress, priority = (["block"], 32766) if "bans" in arguments[-1] else (["ANY"], 32767)
         print('a{{sv}} 3 "ingress_zones" as', quoted(ingress), '"rich_rules" as', rules, '"priority" i', priority)
     sys.exit()
 if "--list-all-zones" in arguments:
@@ -62,9 +64,6 @@ if arguments[-1].startswith("--info-policy="):
     sys.exit()
 if "--direct" in arguments or arguments[0].startswith("--get-"):
     sys.exit()
-if arguments[0] == "--version":
-    print("2.1.0")
-    sys.exit()
 with (home / "calls").open("a") as calls:
     print(*arguments, file=calls)
 if (home / "broken").exists():
@@ -72,7 +71,7 @@ if (home / "broken").exists():
 if arguments[0] == "--reload":
     # This import takes longer than all other commands together.
     sys.path.insert(0, {collections!r})
-    from ansible_collections.cloudvip.ha.plugins.module_utils._firewalld import read
+    from ansible_collections.cloudvip.ha.plugins.module_utils._firewall.firewalld import read
     (home / "allow-host-ipv6").write_text({ipv6!r})
     for policy in home.glob("cloudvip-*"):
         policy.unlink()

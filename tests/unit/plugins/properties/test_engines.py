@@ -7,7 +7,7 @@ import contextlib
 from pathlib import Path
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils import _packet_filter
+from ansible_collections.cloudvip.ha.plugins.module_utils._firewall import services
 from ansible_collections.cloudvip.ha.plugins.modules import keepalived_info, node_info, pacemaker_info
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines import systemd
@@ -116,7 +116,7 @@ def test_a_service_gets_bounded_timeouts_from_any_damaged_output_of_systemctl(sh
     model = {"groups": [{"name": "main", "preferred_node": None}], "services": [service]}
 
     systemd.problems("n1", systemd.service_units([service]), systemd.parse(shown))
-    _packet_filter.configuration(_packet_filter.units(shown))
+    services.nft_command(services.units(shown))
     operations = pacemaker_resources(model, {"main": "0"}, [shown])["resources"][-1]["operations"]
 
     assert all(0 < int(operation["attributes"]["timeout"].removesuffix("s")) < 4000 for operation in operations)

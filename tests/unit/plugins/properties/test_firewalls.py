@@ -5,19 +5,16 @@ from __future__ import annotations
 
 import contextlib
 
-from ansible_collections.cloudvip.ha.plugins.module_utils import _firewalld as firewalld
-from ansible_collections.cloudvip.ha.plugins.module_utils import _nftables as nftables
-from ansible_collections.cloudvip.ha.plugins.module_utils import _packet_filter as rules
-from ansible_collections.cloudvip.ha.plugins.module_utils._bans import Admission, Packets
+from ansible_collections.cloudvip.ha.plugins.module_utils._firewall import firewalld, iptables, nftables, placement
+from ansible_collections.cloudvip.ha.plugins.module_utils._firewall.openings import PEERS, Openings, OpenPort
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tests.unit.plugins.module_utils.test_firewalld import LISTED, SETTINGS
-from tests.unit.plugins.module_utils.test_packet_filter import table
+from tests.unit.plugins.module_utils._firewall.test_firewalld import LISTED, SETTINGS
+from tests.unit.plugins.module_utils._firewall.test_iptables import table
 from tests.unit.plugins.properties.damage import damaged
 
-WANTED = rules.Openings(["192.0.2.12"], [rules.OpenPort("vrrp", None), rules.OpenPort("udp", "5405-5412")], True)
-TRAFFIC = [Admission(kind, "", [Packets("4", "192.0.2.12", "", "tcp", "85")]) for kind in ("peers", "forward")]
+WANTED = Openings(["192.0.2.12"], [OpenPort("vrrp", None), OpenPort("udp", "5405-5412")], True)
 CHAINS = st.sampled_from(["INPUT", "FORWARD", "guard", "inner"])
 RULE = st.builds(
     "-A {} {}-j {}".format,
@@ -44,26 +41,36 @@ POLICY = """<policy target="CONTINUE"><egress-zone name="HOST"/>
 ZONES = 'a{sa{sas}} 2 "lan" 1 "sources" 1 "10.0.0.0/8" "public" 2 "interfaces" 2 "ens3" "ens5" "sources" 0'
 
 
+def placed(listing: placement.Listing, wanted: Openings, spell) -> list[placement.SpelledRule]:
+    inputs = (chain for chain, (hook, _drops) in listing.hooks.items() if hook == "input")
+    rules = [rule for chain in inputs for rule in placement.for_peers(wanted, chain, PEERS)]
+    rules += placement.without_trial(listing, wanted)
+    return placement.settled(listing, (each for rule in rules for each in spell(rule)))
+
+
 @given(st.lists(RULE, max_size=8).map(lambda lines: table(*lines)) | damaged(SAVED))
 def test_adding_our_iptables_rules_is_idempotent_and_removing_them_restores_the_original(text: str) -> None:
-    edited = rules.edit_iptables(text, 4, WANTED).text
+    def edit(text: str, wanted: Openings) -> iptables.IptablesEdit:
+        parsed = iptables.parse(text, 4)
+        return iptables.edit(text, parsed, placed(parsed.listing, wanted, iptables.spell))
 
-    assert rules.edit_iptables(edited, 4, WANTED) == (edited, [])
-    assert rules.edit_iptables(edited, 4, rules.Openings()).text == text
-    list(rules.iptables_problems(rules.parse_iptables(text), 4, WANTED, TRAFFIC))
+    edited = edit(text, WANTED).text
+
+    assert edit(edited, WANTED) == (edited, [])
+    assert edit(edited, Openings()).text == text
 
 
 @given(damaged(NFTABLES))
 def test_adding_our_nftables_rules_is_idempotent_and_removing_them_restores_the_original(text: str) -> None:
-    def edit(text: str, wanted: rules.Openings) -> str:
+    def edit(text: str, wanted: Openings) -> str:
         saved = nftables.NftRuleset(lambda _pattern: {}).parse("file", text)
-        return nftables.files(saved, nftables.groups(saved, wanted, TRAFFIC * wanted.forward))["file"]
+        return nftables.files(saved, placed(saved.listing, wanted, nftables.spell))["file"]
 
     with contextlib.suppress(ValueError):
         edited = edit(text, WANTED)
 
         assert edit(edited, WANTED) == edited
-        assert edit(edited, rules.Openings()) == text
+        assert edit(edited, Openings()) == text
 
 
 @given(damaged(NFTABLES))

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.cloudvip.ha.plugins.module_utils import _firewalld as firewalld
+from ansible_collections.cloudvip.ha.plugins.module_utils._firewall import firewalld
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines import ENGINES
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles.firewall_opening import (
     Opening,
@@ -24,6 +24,15 @@ ROLE = Path(__file__).parents[4] / "roles/firewall"
 TEMPLATES = ROLE / "templates"
 COROSYNC = ("port", {"port": "5405-5412", "protocol": "udp"})
 VRRP = ("protocol", {"value": "vrrp"})
+
+
+ROUTER = {
+    "engine": "keepalived",
+    "nodes": ["n1"],
+    "addresses": {"n1": "192.0.2.10"},
+    "router": True,
+    "groups": [{"vips": [{"address": "192.0.2.50", "bindings": {"n1": {"interface": "ens3"}}}]}],
+}
 
 
 def rich_rules(policy):
@@ -44,11 +53,10 @@ def planned(engine, states, pcs=False, kept=None, **more):
 def rendered(name: str, router: bool = True, engines: tuple[str, ...] = ("pacemaker",), **more) -> ET.Element:
     environment = Environment(loader=FileSystemLoader(TEMPLATES), trim_blocks=True, undefined=StrictUndefined)
     environment.filters["comment"] = lambda text, _style: f"<!-- {text} -->"
-    text = environment.get_template(f"{name}.xml.j2").render(
-        ansible_managed="managed",
-        __firewall_plan=planned(engines[0], {ENGINES[name].units[0]: "active" for name in engines}, **more)
-        | {"forwards_all": router, "closed_zones": [], "priority": 32767},
-    )
+    opening = planned(engines[0], {ENGINES[name].units[0]: "active" for name in engines}, **more)
+    found = {"closed_zones": [], "routed_entries": [], "priority": 32767, "needed_ports": opening["ports"]}
+    values = {**opening, **found, "forwards_all": router}
+    text = environment.get_template(f"{name}.xml.j2").render(ansible_managed="managed", __firewall_plan=values)
     return ET.fromstring(text)
 
 
@@ -177,7 +185,7 @@ def test_a_rich_rule_of_cloudvip_saved_permanently_in_firewalld_s_allow_host_ipv
       <rule family="ipv6" priority="25847"><source address="::/0"/><destination address="2001:db8::50"/>
       <port port="80-81" protocol="tcp"/><accept/></rule></policy>"""
 
-    assert firewalld.unsave(firewalld.read(saved), {}) == [
+    assert firewalld.plan_permanent(firewalld.read(saved), {}, {}) == [
         ["--permanent", "--policy=allow-host-ipv6", f"--remove-rich-rule={SHOP_RULE}"]
     ]
 
@@ -193,6 +201,13 @@ def test_without_vip_ports_the_stored_firewall_settings_have_the_same_keys_as_in
 
 def test_the_list_of_ports_to_open_by_hand_in_an_unsupported_firewall_includes_the_vip_ports() -> None:
     assert planned("external", {}, groups=SHOP)["needed"] == "from ::/0 to 2001:db8::50: tcp 80-81"
+
+
+@pytest.mark.parametrize(("forwarding", "forwards"), [("routed", True), ("own", False)])
+def test_the_firewall_of_a_router_gets_no_forwarding_if_that_is_left_to_the_owner(forwarding, forwards):
+    found = plan({**ROUTER, "forwarding": forwarding}, "n1", {}, False)
+
+    assert (found["router"], found["interfaces"], found["forwards_all"]) == (forwards, ["ens3"] * forwards, False)
 
 
 def test_an_interface_leaves_its_firewalld_zone_only_if_cloudvip_configured_it_and_no_longer_routes_it():

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import base64
 import io
 import json
 import subprocess
@@ -15,8 +16,8 @@ import pytest
 import yaml
 from ansible_collections.cloudvip.ha.plugins.module_utils._sealed import sealed
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.check_trial import (
-    archive,
     new_checks,
+    packed_code,
     request,
     review_before_run,
     review_by_engine,
@@ -177,14 +178,14 @@ def test_a_services_health_check_is_installed_only_after_a_successful_trial_run(
 
 
 def test_the_zip_archive_has_each_module_that_its_modules_import_also_inside_functions():
-    files = zipfile.ZipFile(io.BytesIO(archive())).namelist()
+    files = zipfile.ZipFile(io.BytesIO(base64.b64decode(packed_code()))).namelist()
     packed = {file.removesuffix(".py").removesuffix("/__init__").replace("/", ".") for file in files}
 
     assert {other for name, other in ImportGraph(AGENT / "cloudvip").edges if name in packed} <= packed
 
 
 def test_the_zip_archive_that_tries_out_health_checks_runs_without_cloudvip_installed(tmp_path: Path) -> None:
-    (tmp_path / "trial.zip").write_bytes(archive())
+    (tmp_path / "trial.zip").write_bytes(base64.b64decode(packed_code()))
     code = (
         "import sys; sys.path.insert(0, 'trial.zip'); from cloudvip_check_trial.trial import CheckTrial, State;"
         f"print(CheckTrial('root', [{script('no', '/bin/false')}], [], State('run')).before()['failing'])"

@@ -7,14 +7,19 @@ from collections import Counter
 from typing import Dict, Iterable, List, Mapping, NamedTuple, Optional, Sequence, Tuple
 from xml.etree.ElementTree import Element, ParseError, fromstring
 
-from ._peers import ALL_TRAFFIC, PCS
+from .._peers import ALL_TRAFFIC, PCS
+from .openings import VipPort, version_of
 
 # A built-in policy that holds the rules for peers until firewalld has loaded cloudvip's own policies. Every firewalld
 # with policies has it, and it too applies to packets from any zone to the host.
 FALLBACK_POLICY = "allow-host-ipv6"
 PORTS_POLICY = "cloudvip-ports"
 # The policies that keep the sources of zones such as `drop` from the ports, and from being forwarded.
-BANS_POLICY, FORWARD_BANS_POLICY = "cloudvip-bans", "cloudvip-fw-bans"
+BANS_POLICY = "cloudvip-bans"
+FORWARD_BANS_POLICY = "cloudvip-fw-bans"
+FORWARD_POLICY = "cloudvip-forward"
+# An ipset with a router's interfaces: see cloudvip-routed.xml.j2.
+ROUTED_SET = "cloudvip-routed"
 # A rule for a VIP's port looks like anybody's, so it has this priority as a mark: see cloudvip-ports.xml.j2.
 PORT_PRIORITY = 25847
 _OPENED = "|".join(
@@ -22,10 +27,11 @@ _OPENED = "|".join(
     for protocol, ports, _description in (*ALL_TRAFFIC, PCS)
 )
 # Matches the rules that the role firewall adds. No other program puts such rules for peers into FALLBACK_POLICY.
-_PORT_RULE = re.compile(
-    rf'rule priority="{PORT_PRIORITY}" family="ipv[46]" source address="\S+" destination address="\S+" port .* accept'
+PORT_RULE = re.compile(
+    rf'rule priority="{PORT_PRIORITY}" family="ipv[46]" source address="\S+" destination address="\S+" port .* '
+    "(?:accept|drop)"
 )
-OURS = re.compile(rf'rule family="ipv[46]" source address="\S+" ({_OPENED}) accept|{_PORT_RULE.pattern}')
+OURS = re.compile(rf'rule family="ipv[46]" source address="\S+" ({_OPENED}) accept|{PORT_RULE.pattern}')
 _TEXT = re.compile(r'"((?:\\.|[^"\\])*)"')
 
 
@@ -61,7 +67,7 @@ class Zones(NamedTuple):
 
 
 def read(text: str) -> FirewalldPolicy:
-    """Parse the XML of a firewalld policy, zone or service. Raises ValueError."""
+    """Parse the XML of a firewalld policy or zone. Raises ValueError."""
     try:
         policy = fromstring(text)
     except (ParseError, ValueError) as error:
@@ -99,10 +105,15 @@ def settings(answer: str) -> FirewalldPolicy:
     return FirewalldPolicy(rich_rules, egress == ["HOST"], ingress, egress, number, word, sources, interfaces, allowed)
 
 
-def service_entries(service: FirewalldPolicy) -> List[Tuple[str, str]]:
-    """Return the protocol and the port, which may be empty, of each entry of a service."""
-    entries = (dict(re.findall(r'(\w+)="([^"]*)"', element)) for element in service.allowed)
-    return [(each.get("protocol") or each.get("value", ""), each.get("port", "")) for each in entries]
+def as_option(port: VipPort) -> Dict[str, str]:
+    """Return a port as the templates want it, with a network also for everyone."""
+    everyone = "::/0" if version_of(port.address) == 6 else "0.0.0.0/0"
+    return dict(port._replace(source=port.source or everyone)._asdict())
+
+
+def routed_entries(interfaces: Sequence[str]) -> List[str]:
+    """Return the entries of `ROUTED_SET`. ipset has no entry for all addresses."""
+    return [f"{half},{name}" for name in interfaces for half in ("0.0.0.0/1", "128.0.0.0/1")]
 
 
 def _words(element: Element) -> List[str]:
@@ -190,8 +201,15 @@ def plan_zones(wanted: Mapping[str, Sequence[str]], now: Mapping[str, FirewalldP
     return [
         call
         for name, zone in now.items()
-        for call in _change(f"--zone={name}", wanted.get(name, ()), list(filter(_PORT_RULE.fullmatch, zone.rules)))
+        for call in _change(f"--zone={name}", wanted.get(name, ()), list(filter(PORT_RULE.fullmatch, zone.rules)))
     ]
+
+
+def plan_entries(wanted: Sequence[str], now: Sequence[str]) -> List[List[str]]:
+    """Return the calls that leave only the `wanted` entries in the loaded `ROUTED_SET`."""
+    added = [f"--add-entry={entry}" for entry in wanted if entry not in now]
+    removed = [f"--remove-entry={entry}" for entry in now if entry not in wanted]
+    return [[f"--ipset={ROUTED_SET}", *options] for options in (added, removed) if options]
 
 
 def in_safe_order(calls: Sequence[List[str]]) -> List[List[str]]:
@@ -200,13 +218,16 @@ def in_safe_order(calls: Sequence[List[str]]) -> List[List[str]]:
     return [*(call for call in calls if call not in removals), *reversed(removals)]
 
 
-def unsave(saved: FirewalldPolicy, saved_zones: Mapping[str, FirewalldPolicy]) -> List[List[str]]:
-    """Return the calls that remove cloudvip's rules from the permanent settings of `FALLBACK_POLICY` and the zones.
+def plan_permanent(
+    saved: FirewalldPolicy, saved_zones: Mapping[str, FirewalldPolicy], wanted: Mapping[str, Sequence[str]]
+) -> List[List[str]]:
+    """Return the calls that leave only the `wanted` rules of cloudvip in the permanent zones, and none in `saved`.
 
-    `firewall-cmd --runtime-to-permanent` copies them there. A port that is closed later would then open at each reload.
+    `firewall-cmd --runtime-to-permanent` copies others there, and into `FALLBACK_POLICY`. A port that is closed later
+    would then open at each reload.
     """
     ours = list(filter(OURS.fullmatch, saved.rules))
-    calls = [*_change(f"--policy={FALLBACK_POLICY}", (), ours), *plan_zones({}, saved_zones)]
+    calls = [*_change(f"--policy={FALLBACK_POLICY}", (), ours), *plan_zones(wanted, saved_zones)]
     return [["--permanent", *options] for options in calls]
 
 
@@ -226,7 +247,7 @@ def runtime_only(running: str, permanent: str, ignored: Sequence[str] = ()) -> L
         if zone not in ignored
         for setting, values in settings.items()
         for value in values
-        if value not in kept.get(zone, {}).get(setting, []) and not _PORT_RULE.fullmatch(value)
+        if value not in kept.get(zone, {}).get(setting, []) and not PORT_RULE.fullmatch(value)
     ]
 
 

@@ -4,8 +4,12 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils import _firewalld as firewalld
-from ansible_collections.cloudvip.ha.plugins.module_utils._firewalld import FALLBACK_POLICY, FirewalldPolicy, Zones
+from ansible_collections.cloudvip.ha.plugins.module_utils._firewall import firewalld
+from ansible_collections.cloudvip.ha.plugins.module_utils._firewall.firewalld import (
+    FALLBACK_POLICY,
+    FirewalldPolicy,
+    Zones,
+)
 
 VRRP = 'rule family="ipv4" source address="192.0.2.12" protocol value="vrrp" accept'
 GONE = 'rule family="ipv4" source address="192.0.2.13" protocol value="vrrp" accept'

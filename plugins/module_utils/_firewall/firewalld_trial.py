@@ -1,0 +1,101 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# This module util is PRIVATE to the collection.
+"""Ask the package `cloudvip_firewall_trial` what the rules that firewalld has loaded do with the declared traffic."""
+
+from typing import Any, Callable, Dict, Iterator, List, Optional, Sequence
+
+from . import refusals
+from .firewalld import PORT_RULE
+from .firewalld_layout import FirewalldLayout, Rank, of_policy
+from .openings import FORWARD, PORTS, Openings, VipPort, for_trial
+from .refusals import Problem
+
+_MOVE = (
+    "cloudvip's policy has to come before that rule. Give your policy a priority below 32766. With firewalld 0.9, "
+    "give the zones of your interfaces the target `default`. Then reload firewalld."
+)
+_UNTRIED = (
+    "Notice: the rules of firewalld could not be tried on a copy of the node's network ({}). cloudvip's policies come "
+    "behind your rules all the same. Check that your limits still hold, and try the ports as a client."
+)
+
+
+class FirewalldAnswers:
+    """Answers by experiment, once it is asked. If no copy can be made, it finds no obstacle, and has a notice.
+
+    :param package: returns a module of the package by its name
+    :param forwarding_zones: the zones whose forwarding may be cloudvip's doing
+    """
+
+    def __init__(
+        self, wanted: Openings, loaded: FirewalldLayout, package: Callable[[str], Any], forwarding_zones: Sequence[str]
+    ) -> None:
+        self.notices: List[str] = []
+        self._wanted = wanted
+        self._loaded = loaded
+        self._package = package
+        self._forwarding_zones = forwarding_zones
+        self._trial: Any = None
+
+    def needed_ports(self, saved: FirewalldLayout) -> List[VipPort]:
+        """Return the ports, or the parts of their ranges, whose clients the owner's rules do not admit for good."""
+        parts: Dict[str, List[Problem]] = {}
+        for part in self._ask(lambda trial: trial.ports()) or ():
+            parts.setdefault(part["text"], []).append(part)
+        found = []
+        for port in self._wanted.ports:
+            some = parts.get(str(port), [])
+            needed = [each for each in some if not self._is_admitted(each, saved)]
+            found += [port] if needed == some else [port._replace(ports=each["ports"]) for each in needed]
+        return found
+
+    def leaves_forwarding(self) -> bool:
+        """Return whether the owner's zones and policies forward a part of the routed traffic, and are to go on."""
+        return bool(self._ask(lambda trial: trial.leaves_forwarding()))
+
+    def stops_outgoing(self) -> bool:
+        """Return whether a policy of the owner's stops the cluster's traffic to the other nodes."""
+        return bool(self._ask(lambda trial: trial.stops_outgoing()))
+
+    def problems(self, priority: int, kinds: Sequence[str]) -> Iterator[str]:
+        """Describe the owner's rules that forbid policies of cloudvip with a priority, for these kinds of clients."""
+        for problem in self._ask(lambda trial: list(trial.closing(self._loaded.ban_zones()))) or ():
+            is_lifted = problem["kind"] in (PORTS, FORWARD) and self._is_behind(problem, of_policy(priority))
+            if refusals.is_new(problem, self._wanted) and not is_lifted:
+                yield refusals.closed(problem, _named(problem), "")
+        for ban in filter(None, (self._ban_behind(kind, of_policy(priority)) for kind in kinds)):
+            yield refusals.lifted(ban, _named(ban), _MOVE)
+
+    def ban_behind(self, kind: str, rank: Rank) -> Optional[str]:
+        """Describe a ban that the rules for a kind of traffic would lift at a rank. Ignores the targets of zones."""
+        ban = self._ban_behind(kind, rank)
+        return _named(ban) if ban else None
+
+    def _ban_behind(self, kind: str, rank: Rank) -> Optional[Problem]:
+        bans = self._ask(lambda trial: trial.bans(kind)) if self._loaded.has_rules_behind(rank) else None
+        return next((each for each in bans or () if self._is_behind(each, rank)), None)
+
+    def _is_behind(self, problem: Problem, rank: Rank) -> bool:
+        return bool(problem["section"][0]) and self._loaded.is_behind(problem["section"], rank)
+
+    def _is_admitted(self, part: Problem, saved: FirewalldLayout) -> bool:
+        return bool(part["admitted_by"]) and all(saved.keeps_open(each, self._loaded) for each in part["admitted_by"])
+
+    def _ask(self, question: Callable[[Any], Any]) -> Any:
+        if self.notices or not (self._wanted.peers or self._wanted.ports or self._wanted.forward):
+            return None
+        try:
+            if self._trial is None:
+                sections = {**self._loaded.zones, **self._loaded.policies}
+                with_ports = [name for name, each in sections.items() if any(map(PORT_RULE.fullmatch, each.rules))]
+                arguments = (for_trial(self._wanted), self._forwarding_zones, with_ports)
+                self._trial = self._package("firewalld").FirewalldTrial(*arguments)
+            return question(self._trial)
+        except self._package("trial").ERRORS as error:
+            self.notices.append(_UNTRIED.format(error))
+            return None
+
+
+def _named(problem: Problem) -> str:
+    kind, name, _part = problem["section"]
+    return f"firewalld{f', {kind} {name}' if kind else ''}: {problem['rule']}"
