@@ -95,7 +95,9 @@ def _accepts(settings: FirewalldPolicy) -> Set[FrozenSet[str]]:
     """Return the words of each rule that accepts. A file has them in another order than firewalld, and `invert`."""
     rules = [rule for rule in settings.every_rule if " accept" in rule and not OURS.fullmatch(rule)]
     rules += ["accept"] * (settings.target == "ACCEPT")
-    return {frozenset(re.sub(r'invert="(true|yes)"', "not", rule.lower()).split()) for rule in rules}
+    words = (re.sub(r'invert="(true|yes)"', "not", rule.lower()).split() for rule in rules)
+    # firewalld 2 also saves the attributes that have their default, such as burst="0".
+    return {frozenset(word for word in each if not word.endswith('="0"')) for each in words}
 
 
 def _priority(rule: str) -> int:
