@@ -52,6 +52,7 @@ def _jumps(chains: Chains, reason: str, names: Dict[str, str]) -> Dict[str, str]
 
 
 def _logging(reason: str, name: str) -> List[str]:
-    # nft has no way to quote a quotation mark or a dollar sign.
-    text = re.sub(r"[^A-Za-z0-9 ._-]", "_", name)[:_LONGEST_NAME]
+    # nft has no way to quote a quotation mark, a dollar sign or a backslash, and limits the prefix in bytes.
+    text = re.sub(r"[$\\\x00-\x1f]", "_", name.replace('"', "'"))
+    text = text.encode("utf-8")[:_LONGEST_NAME].decode("utf-8", "ignore")
     return [f'{_EACH} limit name "logged" log prefix "cloudvip {reason} {text}: "']

@@ -384,6 +384,7 @@ def test_each_customers_traffic_and_drops_are_counted_and_adding_a_customer_rese
     assert counters['a "b"']["inbound"] == {"packets": 0, "bytes": 0}
     metrics = traffic.site.cloudvip("metrics")
     assert 'network="c1",addresses="100.64.1.0/24",direction="outbound"} 128\n' in metrics
+    assert 'network="a \\"b\\""' in metrics
     assert "# TYPE cloudvip_network_dropped_packets_total counter\n" in metrics
 
     traffic.site.sh("router", "nft flush ruleset")

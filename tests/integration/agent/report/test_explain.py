@@ -155,7 +155,7 @@ def test_the_log_names_the_customer_and_changes_no_connections_fate(traffic, rou
     def log(is_on):
         config = json.loads((tmp_path / "config.json").read_text())
         config["routing"]["log_drops"] = is_on
-        config["routing"]["subnets"][0]["networks"][0]["name"] = 'Acme "$corp"'
+        config["routing"]["subnets"][0]["networks"][0]["name"] = 'Café: "$corp"'
         (tmp_path / "config.json").write_text(json.dumps(config))
         router.cloudvip("router", "apply")
         return {
@@ -166,7 +166,7 @@ def test_the_log_names_the_customer_and_changes_no_connections_fate(traffic, rou
     dropped = traffic.counters()["c1"]["outbound"]["dropped_packets"]
 
     assert log(is_on=True) == {
-        *(f"cloudvip {reason} Acme __corp_: " for reason in ("inbound", "outbound", "isolation")),
+        *(f"cloudvip {reason} Café: '_corp': " for reason in ("inbound", "outbound", "isolation")),
         *(f"cloudvip {reason} side{side}: " for reason in ("isolation", "source") for side in (1, 2)),
         "cloudvip isolation c2: ",
     }
@@ -174,4 +174,4 @@ def test_the_log_names_the_customer_and_changes_no_connections_fate(traffic, rou
     assert traffic.open("tcp", host(1, FIRST, 10), vendor(), 443, is_expected=False) is None
     assert traffic.open("tcp", host(2, SECOND, 10), host(1, FIRST, 10), 22, is_expected=False) is None
     assert log(is_on=False) == set()
-    assert traffic.counters()['Acme "$corp"']["outbound"]["dropped_packets"] > dropped
+    assert traffic.counters()['Café: "$corp"']["outbound"]["dropped_packets"] > dropped
