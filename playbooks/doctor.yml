@@ -8,10 +8,13 @@
     - name: Validate the inventory's structure
       ansible.builtin.import_tasks: tasks/inventory.yml
 
-    - name: Validate the cluster's variables, and gather the nodes' interfaces
+    - name: Gather the nodes' interfaces
       ansible.builtin.import_role:
         name: cloudvip.ha.node
         tasks_from: preflight
+        rolespec_validate: false
+      vars:
+        node_applies_settings: false
 
 - name: Check that every node could take over the VIPs
   hosts: cloudvip

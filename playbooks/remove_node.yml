@@ -75,6 +75,12 @@
         # Clear the status left by an earlier playbook of the same command: the last play uses it to detect that site.yml got to its end.
         __verdict_status: {}
 
+    - name: Keep the nodes' health checks, services and hooks if the inventory has a mistake in them
+      ansible.builtin.import_role:
+        name: cloudvip.ha.node
+        tasks_from: installed
+        rolespec_validate: false
+
     # An unreachable node cannot be uninstalled, and site.yml runs the remaining checks itself.
     - name: Skip to site.yml if the leaving node is unreachable
       ansible.builtin.meta: end_play

@@ -166,6 +166,8 @@
       ansible.builtin.import_tasks: tasks/verdict.yml
       vars:
         verdict_expected: "{{ ansible_play_hosts_all }}"
+        # The nodes have tested their permission to fence while the old one was still there, which the fourth play may have removed.
+        verdict_fresh: "{{ cloudvip_model.instances is defined and inventory_hostname in __run_plan.roles }}"
 
 - name: Cloudvip 7/7 | List the changes
   hosts: cloudvip

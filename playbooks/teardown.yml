@@ -42,10 +42,13 @@
       ansible.builtin.meta: end_host
       when: cloudvip_cluster != teardown_name
 
-    - name: Validate the cluster's variables, and gather the nodes' interfaces
+    - name: Gather the nodes' interfaces
       ansible.builtin.import_role:
         name: cloudvip.ha.node
         tasks_from: preflight
+        rolespec_validate: false
+      vars:
+        node_applies_settings: false
 
     - name: Match the VIPs to the nodes' interfaces, and build the model
       ansible.builtin.import_role:

@@ -33,6 +33,7 @@ ENTRY_POINTS = {"main", "remove", "references", "absent", "pods", "removable", "
 FURTHER_ENTRY_POINTS = {"node": {"preflight", "fit", "model"}, "keepalived": {"preflight"}, "router": {"prepare"}}
 # The inputs, without the role's prefix, that the playbooks set or that follow from the model. A README omits them.
 INTERNAL_INPUTS = {
+    "applies_settings",
     *("engine", "examine_cluster", "fencing", "fencing_credential", "free_address", "instance_ids", "keep_open"),
     *("keep_settings", "leaving_node", "missing_permissions", "node", "private_ips", "revisions", "tears_down", "vnic"),
 }
@@ -126,6 +127,7 @@ SERVICE = {
     "group": "str | `main` | The VIP group that it follows.",
     "state": "str | `present` | `absent` [removes the service](services.md#remove-a-service).",
     "essential": "bool | `true` | With `false`, the VIPs stay where they are when the service fails.",
+    "may_run_twice": "bool | `false` | With `true`, the service does not wait until a lost holder is fenced.",
     "check": "mapping | | A health check of the unit, without `name`, `group`, `interval` and `rise`.",
     "test": "str | | A command that shows whether the service could start on a standby, such as `nginx -t`.",
     "files": "list | `[]` | Files, directories and patterns that must be [equal on all nodes](services.md#files).",
@@ -360,6 +362,7 @@ def reference(roles: list[Path]) -> str:
             *(f"| `{name}` | {does} |" for name, does in playbooks().items()),
             "",
             "Some take variables with `-e`: [`cloudvip_break_lock`](operations.md#the-lock), "
+            "[`cloudvip_confirm`](operations.md#a-line-is-missing), "
             "[`move_to`, `move_group` and `move_force`](moves.md#move-a-group), "
             "[`cloudvip_removed_node`](operations.md#remove-a-node), [`maintenance_*`](operations.md#maintenance), "
             "[`cloudvip_teardown`](operations.md#remove-a-cluster), [`drill_*`](operations.md#try-a-failover) "

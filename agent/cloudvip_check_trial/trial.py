@@ -7,7 +7,7 @@ import time
 from typing import Any, Dict, List, Mapping, Optional, Sequence
 
 from cloudvip.base import fapolicyd, process
-from cloudvip.base.config import CONFIG_FILE, ConfigError, Reader, read
+from cloudvip.base.config import CHECKS_FILE, CONFIG_FILE, ConfigError, Reader, read
 from cloudvip.base.process import ProcessError
 from cloudvip.base.state import State
 from cloudvip.base.systemd import RUNNING, Systemctl, Unit, systemctl
@@ -174,6 +174,23 @@ class CheckTrial:
             time.sleep(CHECK_PAUSE)
         state = self._unit(service).active_state()
         return reason or ("the cluster does not watch the service" if state in RUNNING else f"the service is {state}")
+
+
+def compare_checks(user: str, wanted: Sequence[Mapping[str, Any]], file: str = CHECKS_FILE) -> Dict[str, Any]:
+    """Report the health checks that are new or changed, and the group of each installed one (None for all groups).
+
+    All checks are new if their user changes. One that has only been limited to a group is not: that bars no node, and
+    must work while the check fails.
+    """
+    content = _content(file)
+    installed = content.get("checks", [])
+    known = installed if content.get("user", "root") == user else []
+    new = [
+        check["name"]
+        for check in wanted
+        if check not in known and {key: check[key] for key in check if key != "group"} not in known
+    ]
+    return {"new_checks": new, "installed_groups": {check["name"]: check.get("group") for check in installed}}
 
 
 def try_tests(tests: Mapping[str, Mapping[str, Any]]) -> Dict[str, Any]:

@@ -13,7 +13,6 @@ from typing import Any, NamedTuple
 from lab.cloud.auth import Principal
 from lab.cloud.errors import ApiError, body, invalid, missing, not_found
 from lab.cloud.names import COMPARTMENT_ID, COMPARTMENTS, TENANCY_ID, USER_ID
-from lab.cloud.records import Tags
 from lab.cloud.state import Cloud
 from lab.topology import REGION
 
@@ -47,11 +46,8 @@ class Call:
     endpoint: str
     all_fields: bool
 
-    def require(self, compartment_id: str, *permissions: str, tags: Tags | None = None) -> None:
-        """Raise ApiError 404 unless the caller has all of the permissions in the compartment.
-
-        tags: the target's defined tags, for operations whose policies can test them.
-        """
+    def require(self, compartment_id: str, *permissions: str) -> None:
+        """Raise ApiError 404 unless the caller has all of the permissions in the compartment."""
         if self.principal.is_admin:
             return
         if compartment_id not in (TENANCY_ID, *COMPARTMENTS):
@@ -64,8 +60,6 @@ class Call:
             "request.principal.compartment.id": COMPARTMENT_ID,
             "target.compartment.id": compartment_id,
         }
-        for namespace, keys in (tags or {}).items():
-            variables |= {f"target.resource.tag.{namespace}.{key}".lower(): str(v) for key, v in keys.items()}
         if compartment_id in COMPARTMENTS:
             variables["target.compartment.name"] = COMPARTMENTS[compartment_id]
         if not all(self.cloud.iam.permitted(self.principal.id, p, compartment_id, variables) for p in permissions):

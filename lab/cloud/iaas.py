@@ -388,7 +388,8 @@ async def list_instances(call: Call) -> Reply:
 
 async def instance_action(call: Call) -> Reply:
     target = find(call.cloud.instances, call.path["id"])
-    call.require(target.compartment_id, "INSTANCE_POWER_ACTIONS", tags=target.defined_tags)
+    # Oracle lists this permission among those for which a policy cannot test the target's tags.
+    call.require(target.compartment_id, "INSTANCE_POWER_ACTIONS")
     action = call.needed("action").upper()
     if action not in get_args(Action):
         raise invalid(f"The query parameter action must be one of {', '.join(get_args(Action))}.")

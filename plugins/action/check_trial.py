@@ -16,14 +16,8 @@ from ..plugin_utils._base.types import Model
 class ActionModule(Action):
     """Sends the trial's code and the health checks to the node, and runs the module `check_trial` there."""
 
-    def act(
-        self,
-        *,
-        stage: Literal["before", "without_services", "by_engine"],
-        model: Model,
-        installed: dict[str, Any] | None = None,
-    ) -> dict[str, Any]:
-        """Return the module's result, and add to its `report` what the node's installed checks say of the new ones."""
+    def act(self, *, stage: Literal["before", "without_services", "by_engine"], model: Model) -> dict[str, Any]:
+        """Return the module's result."""
         # A check may contain a secret. As one `no_log` string, the request stays out of the node's journal.
         request = unsealed(json.dumps(check_trial.request(model)), self.values).encode("ascii")
         options = {
@@ -32,8 +26,4 @@ class ActionModule(Action):
             "code": check_trial.packed_code(),
         }
         with self.waiting("a check has neither passed nor reached its time limit yet"):
-            result = self.module("cloudvip.ha.check_trial", options)
-        if "report" in result:
-            result["report"]["new_checks"] = check_trial.new_checks(model, installed or {})
-            result["report"]["installed_groups"] = check_trial.installed_groups(installed or {})
-        return result
+            return self.module("cloudvip.ha.check_trial", options)

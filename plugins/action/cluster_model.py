@@ -22,6 +22,7 @@ from ..plugin_utils._run.cluster import (
     compare_nodes,
     identify_node,
     predict_model,
+    read_installed_lists,
 )
 
 STEPS: Steps = {
@@ -32,6 +33,7 @@ STEPS: Steps = {
     "predict": predict_model,
     "build": build_model,
     "build_running": build_running_model,
+    "read_installed": read_installed_lists,
 }
 
 
@@ -44,7 +46,8 @@ class ActionModule(StepAction):
     :param engine: the cluster's engine, as in `cloudvip_engine`
     :param leaving: the node that this run removes from the cluster
     :param compared: the variable in which each cluster's first node has registered the result of `compare_nodes`
-    :param tears_down: whether this run removes the whole cluster, so that the inventory may omit what the nodes run
+    :param tears_down: whether this run removes the whole cluster, so that the inventory may have mistakes and omissions
+    :param with_settings: whether to validate the VIPs and the settings, and not only the nodes of the run
     """
 
     steps = STEPS

@@ -33,6 +33,9 @@ from ansible.plugins.callback.default import CallbackModule as Default
 
 # The maximum number of changed tasks that the summary lists. A first run has far more than anybody reads.
 MAX_CHANGES = 15
+# The summary names this many new VIPs and networks, and counts the others.
+MAX_ADDITIONS = 10
+ADDITION = re.compile(r"[\w-]+: (VIP|network) .* added: ")
 # The name of a play of site.yml.
 SITE_PLAY = re.compile(r"Cloudvip \d+/\d+ ")
 # The keys of a result that hold the output of a program.
@@ -186,13 +189,24 @@ class CallbackModule(Default):
         parts = [(_headed(text, hosts), None) for text, hosts in self._messages.items()]
         parts += [(_headed(text, hosts), constants.COLOR_ERROR) for text, hosts in self._failures.items()]
         tasks = self._other_changes if succeeded and self._listed else self._changes
-        if lines := [*self._listed, *_changed_tasks(tasks)]:
+        if lines := [*_shortened(self._listed), *_changed_tasks(tasks)]:
             title = "Would change" if context.CLIARGS.get("check") else "Changed"
             parts.insert(0, ("\n  ".join([f"{title}:", *lines]), constants.COLOR_CHANGED))
         for number, (text, color) in enumerate(parts):
             self._display.display(("\n" if number > 0 else "") + text, color=color)
         for section in (self._listed, self._changes, self._messages, self._failures):
             section.clear()
+
+
+def _shortened(changes: list[str]) -> list[str]:
+    """Return the list of a run's changes with a count in place of most of a long series of additions."""
+    additions = [line for line in changes if ADDITION.match(line)]
+    left_out = set(additions[MAX_ADDITIONS:])
+    if len(left_out) < 2:
+        return changes
+    lines = [line for line in changes if line not in left_out]
+    position = lines.index(additions[MAX_ADDITIONS - 1]) + 1
+    return [*lines[:position], f"and {len(left_out)} more VIPs and networks added, which -v lists", *lines[position:]]
 
 
 def _changed_tasks(tasks: dict[str, list[str]]) -> list[str]:

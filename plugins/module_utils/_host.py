@@ -18,13 +18,12 @@ from . import _migrations, _persistence
 from ._persistence import Persistence, Run
 from ._record.marks import has_mark
 from ._record.store import Record
-from ._sealed import sealed_checks, sealed_site
 
 CONFIG_FILE = "/etc/cloudvip/config.json"
+MODEL_FILE = "/etc/cloudvip/model.json"
 
 # The directory in which NetworkManager keeps profiles that a reboot deletes.
 PROFILES = "/run/NetworkManager/system-connections"
-CHECKS_FILE = "/etc/cloudvip/checks.json"
 # Stores the newest generation (version) of the configuration that the node's peers have reported.
 _PEER_GENERATION_FILE = "/var/lib/cloudvip/generation.json"
 _CLAIM_FILES = "/run/cloudvip/claimed-*.json"
@@ -69,7 +68,7 @@ class Host(NamedTuple):
     :param auto_profile_interfaces: the interfaces that NetworkManager configures with an auto-generated profile
     :param served: MAC addresses of the interfaces that carry a VIP already
     :param default_route_interface: name of the interface with the default route, if there is one
-    :param health_checks: the content of CHECKS_FILE
+    :param applied_model: the model of the last run, as JSON: Ansible visits every value of the facts for every task
     :param site: the cluster's settings that the site playbook has applied to the node
     :param vips: the addresses of the VIPs in the node's configuration
     :param tables_by_address: the routing tables of `shared`, by the interface's own IP address
@@ -90,7 +89,7 @@ class Host(NamedTuple):
     default_route_interface: Optional[str]
     auto_profile_interfaces: FrozenSet[str]
     served: FrozenSet[str]
-    health_checks: Mapping[str, Any] = {}
+    applied_model: str = ""
     site: Mapping[str, Any] = {}
     vips: Sequence[str] = ()
     tables_by_address: Mapping[str, int] = {}
@@ -186,7 +185,7 @@ def network_files_by_interface(text: str) -> Dict[str, str]:
 
 
 class ConfiguredState(NamedTuple):
-    """The fields of ``Host`` that come from the node's config.json."""
+    """The fields of ``Host`` that come from the node's config.json, and from the files beside it."""
 
     tables: Mapping[str, int]
     shared: Mapping[str, int]
@@ -195,6 +194,7 @@ class ConfiguredState(NamedTuple):
     vips: Sequence[str] = ()
     tables_by_address: Mapping[str, int] = {}
     configured: Mapping[str, Mapping[str, Any]] = {}
+    applied_model: str = ""
 
 
 def read_config(path: str = CONFIG_FILE) -> ConfiguredState:
@@ -215,7 +215,8 @@ def read_config(path: str = CONFIG_FILE) -> ConfiguredState:
         by_address = {entry.get("address"): entry["table"] for entry in config["shared_interfaces"]}
         addresses = [vip["address"] for vip in vips]
         configured = {entry["mac"]: entry for entry in config["interfaces"]}
-        return ConfiguredState(tables, shared, served, _site(config), addresses, by_address, configured)
+        applied = _applied_model(config, os.path.dirname(path))
+        return ConfiguredState(tables, shared, served, _site(config), addresses, by_address, configured, applied)
     except FileNotFoundError:
         return ConfiguredState({}, {}, frozenset())
     except OSError as error:
@@ -224,23 +225,27 @@ def read_config(path: str = CONFIG_FILE) -> ConfiguredState:
         raise NodeError(f"{path}: {error!r}: expected what the playbook wrote; restore it") from error
 
 
+def _applied_model(config: Mapping[str, Any], directory: str) -> str:
+    """Return the model in model.json as JSON. Without that file, return as much of it as config.json shows."""
+    model = _json_object(os.path.join(directory, os.path.basename(MODEL_FILE))).get("model")
+    if not model:
+        model = _migrations.applied_model(config, _json_object(os.path.join(directory, "checks.json")))
+    return json.dumps(model, sort_keys=True)
+
+
 def _site(config: Mapping[str, Any]) -> Dict[str, Any]:
     """Return the cluster settings that site.yml has stored in config.json, plus the state that a run must know.
 
-    That state is the VIPs, their groups (including former ones that still need cleanup), the configuration's
+    That state is the VIP groups (including former ones that still need cleanup), the configuration's
     generations, whether the router service is installed, and the metrics files and drop-ins in the node's record.
     """
-    site = sealed_site(config["site"])
+    # The services' tests may have secrets.
+    site = {key: value for key, value in config["site"].items() if key not in ("tests", *_migrations.IN_MODEL)}
     if site:
         groups = {name: [vip["address"] for vip in group["vips"]] for name, group in config["groups"].items()}
         for name, left in config.get("former_groups", {}).items():
             groups.setdefault(name, []).extend(left)
         site["groups"] = groups
-        site["vips"] = {
-            vip["address"]: {key: vip[key] for key in ("name", "prefix") if key in vip}
-            for group in config["groups"].values()
-            for vip in group["vips"]
-        }
         site["generations"] = _generations(config)
         if os.path.exists(_ROUTER_UNIT):
             site["routing"] = True
@@ -311,15 +316,6 @@ def default_route_interface(text: str) -> Optional[str]:
     return found.group(1) if found else None
 
 
-def health_checks(path: str = CHECKS_FILE) -> Dict[str, Any]:
-    """Return the health checks that are configured on the node, sealed. Empty if their file cannot be read."""
-    found = _json_object(path)
-    try:
-        return {**found, "checks": sealed_checks(found["checks"])}
-    except (KeyError, TypeError):
-        return {}
-
-
 def _json_object(path: str) -> Dict[str, Any]:
     try:
         with open(path, encoding="utf-8") as file:
@@ -370,7 +366,7 @@ def read_host(run: Run = run_program, config_file: str = CONFIG_FILE) -> Host:
         default_route_interface=default_route_interface(run(["ip", "-json", "-4", "route", "get", _OUTSIDE])),
         auto_profile_interfaces=automatic_profiles(run) if "NetworkManager" in managers else frozenset(),
         served=config.served,
-        health_checks=health_checks(),
+        applied_model=config.applied_model,
         site=config.site,
         vips=config.vips,
         tables_by_address=config.tables_by_address,

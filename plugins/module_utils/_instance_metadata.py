@@ -132,7 +132,7 @@ def facts(
         "availability_domain": instance.get("availabilityDomain") or "",
         **({"fault_domain": instance["faultDomain"]} if instance.get("faultDomain") else {}),
         "network_managers": list(host.network_managers),
-        "health_checks": dict(host.health_checks),
+        "applied_model": host.applied_model,
         "site": dict(host.site),
         "vips": list(host.vips),
         "vnics": [interface_fact(entry, host) for entry in interfaces if _has_ipv4(entry)],

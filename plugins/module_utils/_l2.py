@@ -63,7 +63,7 @@ def gather(host: Host, run: Run = run_program, has_ports: bool = False) -> Dict[
         "region": "",
         "realm_domain": "",
         "network_managers": list(host.network_managers),
-        "health_checks": dict(host.health_checks),
+        "applied_model": host.applied_model,
         "site": dict(host.site),
         "vips": list(host.vips),
         "vnics": found,

@@ -26,10 +26,6 @@ options:
   model:
     description: The cluster's model, which the role P(cloudvip.ha.node#role) builds.
     type: dict
-  installed:
-    description: The health checks that the node has, see M(cloudvip.ha.vnic_facts).
-    type: dict
-    default: {}
   request:
     description: What the node is to try, as JSON in Base64. The action takes it from O(model).
     type: str
@@ -74,7 +70,6 @@ def main() -> None:
         argument_spec={
             "stage": {"type": "str", "choices": ["before", "without_services", "by_engine"], "required": True},
             "model": {"type": "dict"},
-            "installed": {"type": "dict", "default": {}},
             "request": {"type": "str", "no_log": True},
             "code": {"type": "str", "no_log": True},
         },
@@ -91,6 +86,7 @@ def main() -> None:
     try:
         report = getattr(trial.CheckTrial(request["user"], request["checks"], request["services"]), stage)()
         if stage == "before":
+            report.update(trial.compare_checks(request["user"], request["checks"]))
             report.update(trial.try_disks(request["disks"], request["services"]))
             # The run is refused then, and a test that reads from the disk would trigger its automount.
             report.update(trial.try_tests({} if any(report["mounted_by"].values()) else request["tests"]))

@@ -36,6 +36,8 @@ options:
         with other clusters.
       build: Return the model with the real interfaces, after those of new PODs have been attached.
       build_running: Return the model of the configuration that the nodes already have.
+      read_installed: Return in C(variables) the node's checks, services or hooks, for each
+        of these lists that has a mistake.
   cluster:
     description: The cluster's name.
     type: str
@@ -48,6 +50,10 @@ options:
       V(compare_nodes).
     type: list
     elements: str
+  with_settings:
+    description: Whether to validate the VIPs and the settings, and not only the nodes of the
+      run. For V(check_input).
+    type: bool
   cloud:
     description: The cluster's cloud, as in C(cloudvip_cloud). For V(identify_node).
     type: str
@@ -62,8 +68,8 @@ options:
       C(compare_nodes). For V(predict), V(build).
     type: str
   tears_down:
-    description: Whether this run removes the whole cluster, so that the inventory may omit
-      what the nodes run. For V(predict).
+    description: Whether this run removes the whole cluster, so that the inventory may have
+      mistakes and omissions. For V(predict).
     type: bool
 """
 

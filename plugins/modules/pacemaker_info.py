@@ -49,6 +49,13 @@ running:
   description: The settings of the running corosync, as C(corosync-cmapctl) prints them. Empty if it does not run.
   returned: success
   type: str
+unknown_options:
+  version_added: 0.10.0
+  description: The options of the section C(totem) that the installed corosync does not have, and would ignore.
+  returned: success
+  type: list
+  elements: str
+  sample: [ip_dscp]
 quorum:
   version_added: 0.6.0
   description: The votes of the running corosync, as C(corosync-quorumtool -s) prints them. Empty if it does not run.
@@ -132,7 +139,7 @@ import contextlib
 import hashlib
 import os
 import re
-from typing import Any, Dict
+from typing import Any, Dict, List
 
 from ansible.module_utils.basic import AnsibleModule
 
@@ -171,6 +178,13 @@ def digest(key: bytes) -> str:
 def without_keys(conf: str) -> str:
     """Return the text of a ``corosync.conf`` without its secret ``key:`` lines."""
     return _KEY.sub("", conf)
+
+
+def unknown_options(program: bytes) -> List[str]:
+    """Return the options whose keys corosync's program lacks. Its version would not show a distribution's backports."""
+    return (
+        [name for name in OPTIONS if f"totem.{name}\0".encode() not in program] if b"totem.token\0" in program else []
+    )
 
 
 def states(shown: str) -> Dict[str, Dict[str, Any]]:
@@ -219,6 +233,7 @@ def main() -> None:
         "new_key": {"hash": digest(new_key), "size": len(new_key)} if os.path.exists(new_path) else {},
         "conf": without_keys(read(f"{module.params['corosync']}/corosync.conf").decode("utf-8", "replace")),
         "running": run("corosync-cmapctl", *CMAP_KEYS) if runs else "",
+        "unknown_options": unknown_options(read(module.get_bin_path("corosync") or "")),
         # Without quorum, the exit status is not 0.
         "quorum": run("corosync-quorumtool", "-s", check_rc=False) if runs else "",
         "unfenced": unfenced(status),

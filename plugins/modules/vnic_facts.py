@@ -97,9 +97,11 @@ ansible_facts:
             network configuration.
           returned: if there are any
           type: dict
-        health_checks:
-          description: The health checks that are in effect, the content of C(/etc/cloudvip/checks.json).
-          type: dict
+        applied_model:
+          description: The cluster's model that the last run has applied to the node, as JSON and without secrets. Empty
+            on a new node.
+          type: str
+          version_added: "0.10.0"
         site:
           description: The settings of the cluster that the site playbook has applied to the node. Empty on a new node.
           type: dict

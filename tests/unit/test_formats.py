@@ -6,6 +6,9 @@ import re
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._host import claims, read_config
+from ansible_collections.cloudvip.ha.plugins.module_utils._migrations import IN_MODEL
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._run.difference import difference
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._run.entries import Kind
 from cloudvip.base.clock import Clock
 from cloudvip.base.generation import Generation, generation_of
 from cloudvip.base.interfaces import vip_interfaces
@@ -53,7 +56,20 @@ def test_the_agent_and_the_modules_read_all_of_a_release_s_configuration(written
     routing_of(config)
     assert surveyed.vips == [vip["address"] for vip in vips]
     assert {**surveyed.tables, **surveyed.shared} == {each["mac"]: each["table"] for each in interfaces}
-    assert written.get("site", {}).items() <= surveyed.site.items()
+    assert {k: v for k, v in written.get("site", {}).items() if k not in IN_MODEL}.items() <= surveyed.site.items()
+
+
+@pytest.mark.parametrize("written", CONFIGS.values(), ids=CONFIGS)
+def test_a_release_s_configuration_stands_in_for_the_applied_model(written, tmp_path):
+    surveyed = read_config(unpack({"/etc/cloudvip/config.json": written}, tmp_path))
+    applied = json.loads(surveyed.applied_model)
+    site = written.get("site", {})
+
+    removed = [each.entry for each in difference(applied, {**applied, "groups": [], "services": [], "routing": {}})]
+
+    expected = [*surveyed.vips, *site.get("units", ()), *site.get("agents", ())]
+    assert {each.identity for each in removed if each.kind in (Kind.VIP, Kind.SERVICE)} == set(expected)
+    assert difference(applied, applied) == []
 
 
 @pytest.mark.parametrize("files", stored("routers").values(), ids=stored("routers"))

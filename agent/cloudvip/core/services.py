@@ -46,6 +46,12 @@ def all_services(file: Reader, group: str) -> List[Service]:
     return services
 
 
+def agent_names(file: Reader) -> Dict[str, str]:
+    """Return the name of each service with an OCF agent, by the name in its resource's ID, which a renaming keeps."""
+    services = (each for group in file.values().get("ocf_services", {}).values() for each in group)
+    return {each.get("resource", each["name"]): each["name"] for each in services}
+
+
 def starting_groups(file: Reader, state: State, held: Sequence[str]) -> List[str]:
     """Return those of the `held` groups with an incomplete claim or an unproved essential unit. Raises ConfigError."""
     units = ((group, each.unit) for group in held for each in configured_services(file, group) if each.essential)

@@ -12,7 +12,7 @@ from cloudvip.core import events as kinds
 from cloudvip.core.events import QUEUE
 from cloudvip.core.evidence import OF_SERVICE, persist_evidence, record_evidence
 from cloudvip.core.mover import Mover
-from cloudvip.core.services import service_states
+from cloudvip.core.services import agent_names, service_states
 from cloudvip.engines.keepalived.states import last_state
 from cloudvip.engines.pacemaker import alerts
 from cloudvip.engines.pacemaker.alerts import PacemakerMembers
@@ -80,9 +80,10 @@ def _store_new(mover: Mover, directory: State) -> None:
     # recognise by the id, instead of missing an event.
     _queue_for_hooks(mover, [event for event in new if _should_notify(event, node, members)], config)
     directory.write(_FILE, {"events": sorted(before + new, key=_time)[-_KEPT:]})
-    for service, problem in alerts.service_results(alerted):
-        if config and service in config.site.get("agents", ()):
-            record_evidence(mover.state, mover.clock, OF_SERVICE + service, problem)
+    names = agent_names(config.file) if config else {}
+    for resource, problem in alerts.service_results(alerted):
+        if resource in names:
+            record_evidence(mover.state, mover.clock, OF_SERVICE + names[resource], problem)
     for name in queued:
         queue.remove(name)
     persist_evidence(mover.state, mover.durable)

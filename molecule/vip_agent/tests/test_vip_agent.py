@@ -15,7 +15,13 @@ AGENT = "/usr/lib/ocf/resource.d/cloudvip/vips"
 
 
 @pytest.mark.parametrize(
-    ("path", "mode"), [("/etc/cloudvip/config.json", 0o640), ("/usr/sbin/cloudvip", 0o755), (AGENT, 0o755)]
+    ("path", "mode"),
+    [
+        ("/etc/cloudvip/config.json", 0o640),
+        ("/etc/cloudvip/model.json", 0o600),
+        ("/usr/sbin/cloudvip", 0o755),
+        (AGENT, 0o755),
+    ],
 )
 def test_only_root_may_change_the_agent_s_files(host: Host, path: str, mode: int) -> None:
     file = host.file(path)

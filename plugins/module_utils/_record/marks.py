@@ -86,7 +86,15 @@ MARKS = {
 }
 # Files in /etc/cloudvip that cannot carry a mark, because JSON has no comments. They count as cloudvip's if the agent
 # is installed.
-_SETTINGS = ("config.json", "checks.json", "notify.json", "fencing.json", "fencing-ca.pem", "fence-devices.json")
+_SETTINGS = (
+    "config.json",
+    "model.json",
+    "checks.json",
+    "notify.json",
+    "fencing.json",
+    "fencing-ca.pem",
+    "fence-devices.json",
+)
 _PROGRAM_TREES = (
     "/usr/lib/cloudvip", "/var/lib/cloudvip", "/var/lib/cloudvip-notify", "/run/cloudvip", "/run/crm/cloudvip",
     "/run/cloudvip-notify", "/dev/shm/cloudvip",

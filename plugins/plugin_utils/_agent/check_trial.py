@@ -13,7 +13,6 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from ...module_utils._sealed import sealed_checks
 from .._base.types import Model
 from .._engines import engine_of
 from .._model.checks import as_service_check, process_remedy
@@ -85,25 +84,6 @@ def request(model: Model) -> dict[str, Any]:
             for unit, service in _units(model).items()
         ],
     }
-
-
-def new_checks(model: Model, installed: Mapping[str, Any]) -> list[str]:
-    """Return the names of the health checks that are new or changed on a node; all of them if their user changes.
-
-    A check that has only been limited to a group is not new: that bars no node, and must work while the check fails.
-    """
-    known = installed.get("checks", []) if installed.get("user", "root") == request(model)["user"] else []
-    known = sealed_checks(known)
-    return [
-        check["name"]
-        for check in sealed_checks(model.get("checks", ()))
-        if check not in known and {key: check[key] for key in check if key != "group"} not in known
-    ]
-
-
-def installed_groups(installed: Mapping[str, Any]) -> dict[str, str | None]:
-    """Return the group of each health check that a node has; None for a check of all groups."""
-    return {check["name"]: check.get("group") for check in installed.get("checks", ())}
 
 
 def _units(model: Model) -> dict[str, Mapping[str, Any]]:

@@ -143,7 +143,9 @@ def _agents(model: Model) -> dict[str, list[dict[str, Any]]]:
     found: dict[str, list[dict[str, Any]]] = {}
     for service in (each for each in model.get("services", ()) if each.get("agent")):
         position = [each for each in model["services"] if each["group"] == service["group"]].index(service)
-        entry = {key: service[key] for key in ("agent", "essential", "name")}
+        entry: dict[str, Any] = {
+            key: service[key] for key in ("agent", "essential", "name", "resource") if key in service
+        }
         found.setdefault(service["group"], []).append({**entry, "position": position, "disk": disk_of(service)})
     return found
 

@@ -52,11 +52,6 @@ def known_generations(facts: Iterable[Mapping[str, Any]]) -> list[ConfigGenerati
     return [each for fact in facts for each in (fact.get("site") or {}).get("generations", ())]
 
 
-def own_generation(site: Mapping[str, Any]) -> int:
-    """Return the generation of a node's own configuration, which is the first in the list of its section `site`."""
-    return int(next(iter(site.get("generations", ())), {"number": 0})["number"])
-
-
 def _digest(model: Model) -> str:
     on_node = cloud_of(model).on_node or (lambda _vip, _binding: {})
     groups = {
@@ -76,7 +71,7 @@ def _digest(model: Model) -> str:
     if mtus := vip_mtus(model):
         serving["mtus"] = mtus
     if "services" in serving:
-        # An agent's timeouts are only in the CIB, which a returning node gets from its peers. The rest only reports.
-        ignored = {"timeouts", "test", "files"}
+        # The first three are only in the CIB, which a returning node gets from its peers. The others only report.
+        ignored = {"timeouts", "may_run_twice", "resource", "test", "files"}
         serving["services"] = [{k: each[k] for k in each.keys() - ignored} for each in model["services"]]
     return hashlib.sha256(json.dumps([groups, serving], sort_keys=True).encode()).hexdigest()[:12]

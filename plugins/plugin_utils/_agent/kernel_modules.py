@@ -10,13 +10,14 @@ from .._base.types import ModelRouting
 from .._model.networks import networks_of
 
 # Prints the kernel's release, then each module that is neither loaded nor loadable. It loads nothing. A container has
-# no /lib/modules to check, so there it reports no module.
+# no /lib/modules to check, so there it reports no module. Since Linux 6.2, nft_objref is a part of nf_tables.
 _PROBE_SCRIPT = r"""
 PATH=$PATH:/usr/sbin:/sbin
 root=$1 release=$(uname -r); shift; echo "$release"
 test -d "$root/lib/modules/$release" && command -v modprobe >/dev/null || exit 0
 for module; do
   test -d "$root/sys/module/$module" && continue
+  test "$module" = nft_objref && ! grep -qs /nft_objref "$root/lib/modules/$release/modules.order" && continue
   steps=$(modprobe --show-depends "$module" 2>/dev/null) && ! echo "$steps" | grep -Eq '^install \S*(true|false) *$' ||
     echo "$module"
 done
@@ -30,6 +31,8 @@ def needed(routing: ModelRouting) -> list[str]:
     """
     subnets = routing.get("subnets", ())
     modules = ["nf_tables"]
+    if any(subnet["networks"] for subnet in subnets):
+        modules += ["nft_objref"]
     has_customers = any({"mapped_to", "inbound", "outbound"} & {*network} for _vip, network in networks_of(subnets))
     if any(subnet["isolated"] for subnet in subnets) or has_customers:
         modules += ["xfrm_user", "nft_fib_inet"]

@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from pathlib import PurePosixPath
 from typing import Any
 
-from ...module_utils._sealed import SEAL, sealed_checks
+from ...module_utils._sealed import shown_check
 from .._base.types import Model
 from .._base.values import switch
 from .._clouds import cloud_name, cloud_of
@@ -16,7 +16,7 @@ from .._clouds.record import VariableLookup
 from .._engines import engine_of
 from .._engines.systemd import service_units
 from .._model.devices import DEVICES
-from .check_trial import SERVICE_CHECK, new_checks
+from .check_trial import SERVICE_CHECK
 
 _DROP_IN = "/etc/systemd/system/{}.service.d/50-cloudvip.conf"
 
@@ -48,8 +48,7 @@ def features(model: Model, fact: Mapping[str, Any], inputs: VariableLookup) -> d
         "has_elector": bool(model.get("elector")),
         "checks": {"user": engine_of(model).check_user, "checks": list(model.get("checks", []))},
         "has_checks": bool(model.get("checks")),
-        "has_secret_checks": bool(SEAL.search(str(sealed_checks(model.get("checks", ()))))),
-        "has_new_checks": bool(new_checks(model, fact.get("health_checks", {}))),
+        "has_secret_checks": any(shown_check(check) != check for check in model.get("checks", ())),
         "has_tests_or_agents": any("test" in each or each.get("agent") for each in model.get("services", ())),
         "shutdown_timeout": shutdown_timeout(model),
         "has_hooks": bool(kinds),

@@ -22,7 +22,6 @@ from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 from ansible.release import __version__
-from ansible.utils.unsafe_proxy import wrap_var
 
 from ...module_utils._redaction import redact
 from ...module_utils._unexpected import UNEXPECTED, describe
@@ -197,7 +196,12 @@ class Action(ActionBase):
 
     def register(self, name: str, value: Any) -> None:
         """Set a variable for the rest of this task, as `register` does for the next ones."""
-        self._use({**self.variables, name: wrap_var(value) if _TRUSTS_ALL else value})
+        if _TRUSTS_ALL:
+            # Later releases of ansible-core deprecate this module, and do not need it.
+            from ansible.utils.unsafe_proxy import wrap_var
+
+            value = wrap_var(value)
+        self._use({**self.variables, name: value})
 
     def load_role(self, role: str) -> None:
         """Load a role's defaults, variables and template path for the rest of this task, as if the task were in it."""
@@ -305,7 +309,11 @@ class Action(ActionBase):
     def raw_command(self, argv: Sequence[str]) -> dict[str, Any]:
         """Run a command over the connection, without a module. Without pipelining, `stdout` may include stderr."""
         line = f"echo {_BEGIN}; echo {_BEGIN} >&2; {self._compute_environment_string()} {shlex.join(argv)}"
-        return _outputs(self._low_level_execute_command(line, in_data=b"\n" if self._pipes() else None))
+        if not self._pipes():
+            return _outputs(self._low_level_execute_command(line))
+        # Ansible omits SSH's terminal only if it has input to send. The shell has to wait for that input: if it ended
+        # first, Ansible would take the broken pipe for an unreachable node.
+        return _outputs(self._low_level_execute_command(f"read -r line; {line}", in_data=b"\n"))
 
     def _pipes(self) -> bool:
         return bool(self._connection.transport == "ssh" and self._is_pipelining_enabled("new"))

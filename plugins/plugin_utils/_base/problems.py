@@ -30,12 +30,10 @@ MAX_ENTRIES = {
     **dict.fromkeys(("ports", "inbound", "outbound"), 120),
 }
 
-# The optional keys whose default is a decision, with their values. Empty, they have lost a value that somebody meant.
+# The optional keys whose default exposes a network, with their values. Any other key gets its default if it is null, as
+# Terraform writes an optional attribute.
 _NEVER_EMPTY = {
-    "state": "present or absent",
-    "group": "the name of a VIP group",
-    "protocol": "a protocol, such as tcp",
-    **dict.fromkeys(("snat", "isolated", "essential"), "true or false"),
+    "isolated": "true or false",
     "mapped_to": "the network by which everybody else knows this one",
     **dict.fromkeys(("inbound", "outbound"), "a list of connections, such as [{port: 443}]; [] for none, or all"),
 }

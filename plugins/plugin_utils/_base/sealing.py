@@ -5,43 +5,63 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ...module_utils._redaction import texts_in
-from ...module_utils._sealed import SEAL, sealed, sealed_checks
-from .problems import RefusalError
+from ...module_utils._sealed import SEAL, sealed, sealed_check
+from .problems import Problems, RefusalError, read_entries
 from .types import Model
-from .values import parse_collection
-
-_SOURCES = ("cloudvip_checks", "cloudvip_services", "node_checks", "node_services")
+from .values import command_text
 
 
 def sealed_model(model: Model) -> Model:
     """Return a model with its health checks sealed, and the checks and tests of its services."""
-    result: Model = {**model, "checks": sealed_checks(model["checks"])}
+    result: Model = {**model, "checks": [sealed_check(each, f"check-{each['name']}") for each in model["checks"]]}
     if "services" in model:
         result["services"] = [_sealed_service(service) for service in model["services"]]
     return result
 
 
 def _sealed_service(service: Mapping[str, Any]) -> dict[str, Any]:
-    check = {"check": sealed_checks([service["check"]])[0]} if "check" in service else {}
-    return {**service, **check, **({"test": sealed(service["test"])} if "test" in service else {})}
+    result = dict(service)
+    if "check" in service:
+        result["check"] = sealed_check(service["check"], f"service-{service['name']}")
+    if "test" in service:
+        result["test"] = sealed(service["test"], f"test-{service['name']}")
+    return result
 
 
 def unsealed(document: str, variables: Mapping[str, Any]) -> str:
     """Return a JSON text with the originals of its sealed strings. Raises RefusalError if the variables lack one."""
     if not SEAL.search(document):
         return document
-    for text in texts_in([parse_collection(variables.get(name)) for name in _SOURCES]):
-        document = document.replace(json.dumps(sealed(text)), json.dumps(text))
+    for place, value in _originals(variables):
+        if text := command_text(value):
+            document = document.replace(json.dumps(sealed(text, place)), json.dumps(text))
     if SEAL.search(document):
         raise RefusalError(
             "The model has a check or a test that cloudvip_checks and cloudvip_services lack here: expected the values "
             "from which the role node has built it, because the model omits the arguments. Set them in the inventory"
         )
     return document
+
+
+def _originals(variables: Mapping[str, Any]) -> Iterator[tuple[str, object]]:
+    """Yield each command and URL of the inventory's checks and services, after the place that its seal names."""
+    for name, check in _named_entries(variables, "checks"):
+        yield f"check-{name}", check.get("command") or check.get("url")
+    for name, service in _named_entries(variables, "services"):
+        yield f"test-{name}", service.get("test")
+        if isinstance(own := service.get("check"), Mapping):
+            yield f"service-{name}", own.get("command") or own.get("url")
+
+
+def _named_entries(variables: Mapping[str, Any], setting: str) -> Iterator[tuple[str, Mapping[str, Any]]]:
+    # The model was built from the role's input, which outranks the inventory's variable.
+    for variable in (f"node_{setting}", f"cloudvip_{setting}"):
+        for _label, entry in read_entries(variable, variables.get(variable), ("name",), "", Problems()):
+            if isinstance(entry, Mapping):
+                yield str(entry.get("name")).lower(), entry
 
 
 def unsealed_model(model: Model, variables: Mapping[str, Any]) -> Model:

@@ -62,6 +62,8 @@ class ModelVip(TypedDict, total=False):
     ports: list[ModelPort]
     # The MTU of the VIP's interface. The key is missing if the inventory has none.
     mtu: int
+    # The key is missing if the inventory names no interface.
+    interface: str
     # The VIP's interface on each node, by node name.
     bindings: dict[str, Binding]
     # The interface of a VIP that is outside all of the nodes' subnets. Other VIPs lack this key.
@@ -168,12 +170,18 @@ class Model(TypedDict, total=False):
     absent: list[ModelVip]
     # PODs in whose subnet no node has an interface yet. Their addresses may already exist in the cloud.
     unattached: list[ModelVip]
+    # The routers' settings for those PODs.
+    unattached_subnets: list[ModelSubnet]
     checks: list[dict[str, Any]]
     services: list[dict[str, Any]]
     # Each service with `state: absent`, by its unit, or by its name if it has none.
     absent_services: list[str]
     # Only the kinds of the notification hooks, because their URLs and commands are secrets.
     notify: list[str]
+    # A description without secrets of the settings that the roles read from the inventory: see `masked_settings`.
+    masked_settings: dict[str, Any]
+    # Only in an applied model that was derived from config.json: the keys that it lacks, by the kind of entry.
+    unknown: dict[str, list[str]]
 
     give_way: bool
     failback_delay: int

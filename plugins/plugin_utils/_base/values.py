@@ -8,6 +8,7 @@ The parsers return None for a value that is invalid or ambiguous.
 from __future__ import annotations
 
 import re
+import shlex
 from collections.abc import Iterable, Mapping
 from datetime import date, datetime
 from typing import Any
@@ -64,6 +65,14 @@ def text(value: object) -> str | None:
     ):
         return str(value)
     return None
+
+
+def command_text(value: object) -> str | None:
+    """Return a command as one text, also if it is a list of a program and its arguments. None if it is neither."""
+    if not isinstance(value, list):
+        return value if isinstance(value, str) else None
+    words = [word for word in map(text, value) if word is not None]
+    return shlex.join(words) if len(words) == len(value) else None
 
 
 def parse_int(value: object, low: int, high: int) -> int | None:

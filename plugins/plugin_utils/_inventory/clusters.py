@@ -108,20 +108,20 @@ def _written(variables: Mapping[str, Any], name: str, convert: Callable[[Any], A
         return None
 
 
-def shared_names(
-    hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]], groups: Mapping[str, Sequence[str]]
+def shared_name(
+    cluster: str, hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]], groups: Mapping[str, Sequence[str]]
 ) -> list[str]:
-    """Return an error for each name that several clusters of these hosts have."""
-    first: dict[str, list[str]] = {}
-    problems = {}
-    for name, nodes in (nodes_of(host, hostvars, groups) for host in hosts):
-        if nodes and set(nodes).isdisjoint(first.setdefault(name, nodes)):
-            problems[name] = (
-                f"cloudvip_cluster = '{name}': expected a name of its own for each cluster; those of {first[name][0]} "
-                f"and {nodes[0]} both have this one. Set the variable in the group_vars of one cluster's group, or "
-                "remove it: a cluster then has the name of its group"
-            )
-    return list(problems.values())
+    """Return an error if several clusters of these hosts have the name `cluster`."""
+    found = (nodes_of(host, hostvars, groups) for host in hosts)
+    namesakes = [nodes for name, nodes in found if name == cluster and nodes]
+    other = next((nodes for nodes in namesakes if set(nodes).isdisjoint(namesakes[0])), None)
+    if other is None:
+        return []
+    return [
+        f"cloudvip_cluster = '{cluster}': expected a name of its own for each cluster; those of {namesakes[0][0]} "
+        f"and {other[0]} both have this one. Set the variable in the group_vars of one cluster's group, or "
+        "remove it: a cluster then has the name of its group"
+    ]
 
 
 def differences(nodes: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]], variables: Iterable[str]) -> list[str]:

@@ -20,10 +20,15 @@ _NO_PLACEHOLDERS = (
 )
 
 
+def refusal(problems: Iterable[str]) -> RefusalError:
+    """Return the error that lists the distinct problems."""
+    return RefusalError("\n- ".join(["The inventory cannot be used; nothing was touched.", *dict.fromkeys(problems)]))
+
+
 def refuse(problems: Iterable[str]) -> None:
-    """Raise one RefusalError that lists the distinct problems, if there are any."""
-    if found := list(dict.fromkeys(problems)):
-        raise RefusalError("\n- ".join(["The inventory cannot be used; nothing was touched.", *found]))
+    """Raise the `refusal` of the problems, if there are any."""
+    if found := list(problems):
+        raise refusal(found)
 
 
 def settings_of(

@@ -10,7 +10,9 @@ from typing import Any
 
 from .._base.problems import ModelError, Problems
 from .._base.settings import Settings
-from .._model import absence, build, present_vips, vrrp_routers_of
+from .._base.types import Model
+from .._model import absence, build, present_vips, ready_for_roles, vrrp_routers_of
+from .._model.applied import applied_model, newest
 from .._model.vips import parse_vips
 from . import clusters, files
 
@@ -26,11 +28,17 @@ def review(vips: object, settings: Settings) -> dict[str, Any]:
         return {"model": {}, "problems": error.problems}
 
 
+def stored_model(cluster: str, facts: Mapping[str, Mapping[str, Any] | None]) -> Model | None:
+    """Return the newest model that the nodes have stored, if they have a whole one and it has exactly these nodes."""
+    model = next(map(applied_model, newest(cluster, facts.values())), None)
+    if not model or "unknown" in model or set(model["nodes"]) != set(facts):
+        return None
+    return ready_for_roles({**model, "absent": []})
+
+
 def deployed_model(vips: object, settings: Settings) -> dict[str, Any]:
-    """Return the `model` of the cluster as deployed, without inventory changes not yet applied; or else a `problem`."""
+    """Return the `model` of a cluster without a `stored_model`, as far as it is deployed; or else a `problem`."""
     facts = {node: fact or {} for node, fact in (settings.facts or {}).items()}
-    if unknown := [node for node, fact in facts.items() if not fact.get("site")]:
-        return {"problem": f"The interfaces of {', '.join(unknown)} are not known."}
     fact = facts[settings.nodes[0]]
     applied = {name: fact["site"][name] for name in _VISIBLE_IN_CLOUD if name in fact["site"]}
     try:

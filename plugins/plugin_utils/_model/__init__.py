@@ -21,11 +21,12 @@ from .failback import parse_failback
 from .fencing import parse_fencing
 from .foreign_engine import without_own_features
 from .linger import linger_of
+from .masked_settings import masked_settings
 from .mtu import check_mtus
 from .notify import parse_hooks
 from .ports import Port, bind, check_capacity, check_ipv6, is_routed, is_unattached, only_of_absent_pods, read_ports
 from .quorum import check_quorum_device
-from .routing import check_isolation, forwarding_of, layout_of, loose_interfaces_of, routing_of
+from .routing import check_isolation, forwarding_of, layout_of, loose_interfaces_of, routing_of, subnets_of
 from .services import absent_services, parse_services
 from .settings import check_names, check_switches, plain_settings, read_settings
 from .vips import (
@@ -100,6 +101,7 @@ def build(raw: object, settings: Settings) -> Model:
         **fencing,
         **elector,
         **routing,
+        **masked_settings(settings, hooks),
         "nodes": [str(node) for node in settings.nodes],
         "addresses": {node: str(port.address) for node, port in talking.items()},
         "interfaces": {node: _name(port) for node, port in talking.items()},
@@ -128,11 +130,17 @@ def build(raw: object, settings: Settings) -> Model:
         model["absent_services"] = removed_services
     if unattached:
         model["unattached"] = [_as_data(pod, {}) for pod in unattached]
+        model["unattached_subnets"] = subnets_of(unattached)
     if settings.quorum_device:
         model["quorum_device"] = str(settings.quorum_device)
     model |= linger_of(model, settings)
     model |= loose_interfaces_of(model, settings)
-    # In clouds where VIPs are objects, the cloud's role completes the model.
+    return ready_for_roles(model)
+
+
+def ready_for_roles(model: Model) -> Model:
+    """Return the model completed, unless VIPs are objects in its cloud: the cloud's role completes it then."""
+    cloud = CLOUDS.get(model["cloud"])
     return model if cloud and cloud.role and cloud.on_node else complete(model, {})
 
 
@@ -248,6 +256,7 @@ def _as_data(vip: VipEntry, bindings: Mapping[str, Port]) -> ModelVip:
         "routes": [{"route_table_id": r.route_table_id, "destination": str(r.destination)} for r in vip.routes],
         **({"ports": list(vip.ports)} if vip.ports else {}),
         **({"mtu": vip.mtu} if vip.mtu else {}),
+        **({"interface": vip.interface} if vip.interface else {}),
         "group": vip.group,
         **routed,
         "bindings": {

@@ -111,7 +111,7 @@ def stored_facts(
             **kept,
             "vnics": [{**interface, **_UNKNOWN} for interface in kept["vnics"]],
             "network_managers": [],
-            "health_checks": peer_fact.get("health_checks", {}),
+            "applied_model": peer_fact.get("applied_model", ""),
             "site": peer_fact["site"],
         }
         for name, address in pods:

@@ -14,7 +14,7 @@ from urllib.parse import urlsplit
 
 from ...module_utils._secrets import masked
 from .._base.problems import Problems, checked_entry, read_choice, read_entries, read_name, suggest
-from .._base.values import parse_int, text
+from .._base.values import command_text, parse_int, text
 from .commands import check_no_shell
 from .vips import DEFAULT_GROUP
 
@@ -57,13 +57,12 @@ def http_url(value: object, schemes: Collection[str] = ("http",)) -> str | None:
 
 
 def _command(value: object) -> str | None:
-    if not isinstance(value, str) or not value.startswith("/"):
-        return None
+    command = command_text(value) or ""
     try:
-        shlex.split(value)
-    except ValueError:
+        is_absolute = shlex.split(command)[0].startswith("/")
+    except (ValueError, IndexError):
         return None
-    return value
+    return command if is_absolute else None
 
 
 # The options of every health check. Times are whole seconds, because keepalived supports no fractions.
@@ -83,7 +82,9 @@ TYPE_OPTIONS: Mapping[str, Mapping[str, _Option]] = {
         "status": _number(100, 599, 200),
     },
     "process": {"process": _Option(_matching(PROGRAM), "the name of an executable, without its path")},
-    "script": {"command": _Option(_command, "the absolute path of a program, with its arguments in the same text")},
+    "script": {
+        "command": _Option(_command, "the absolute path of a program, with its arguments, as one text or as a list")
+    },
 }
 # The options of a service's check. The engine runs it in each monitor operation, so its timeout must fit into
 # Pacemaker's monitor timeout.
@@ -169,7 +170,8 @@ def _values(label: str, given: Mapping[str, Any], known: Mapping[str, _Option], 
         if value is not None and values[key] is None:
             remedy = process_remedy(value) if key == "command" else ""
             problems.add(f"{label}.{key}", value, option.expectation + (remedy and f". {remedy}"))
-    check_no_shell(f"{label}.command", values.get("command"), problems)
+    if command := values.get("command"):
+        check_no_shell(f"{label}.command", str(command), problems)
     return values
 
 

@@ -19,7 +19,12 @@ from .checks import HOST, http_url
 _PATH = re.compile(r"(?!/tmp/|/var/tmp/)/.+"), "an absolute path on the nodes, outside of /tmp and /var/tmp"
 _TLS = {"cafile": _PATH, "certfile": _PATH, "keyfile": _PATH, "server_name": (HOST, "a host name or an IP address")}
 # A parameter of a URL's query whose name says that it is a secret.
-_SECRET = re.compile(r"[?&]((?:[\w-]*(?:token|secret|password)|(?:api[_-]?)?key))=", re.IGNORECASE)
+# A plain `key` is mostly the name of an item in etcd or Consul.
+_SECRET = re.compile(
+    r"[?&]([\w-]*(?:token|secret|passw(?:or)?d|auth|authorization|credentials?|signature|(?:api|access|auth)[_-]?key)"
+    r"|pass|pwd|sig)=",
+    re.IGNORECASE,
+)
 
 
 def parse_elector(

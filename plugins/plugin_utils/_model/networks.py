@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Collection, Iterable, Mapping
 from functools import lru_cache
 from ipaddress import IPv4Address, IPv4Network
@@ -34,7 +35,7 @@ class StaticNetwork(NamedTuple):
     :param via: the next hop; None for the subnet's gateway
     :param known_as: the addresses by which everybody else knows it: `mapped_to`, or else `destination`
     :param filters: the rules of `inbound` and `outbound`. All connections pass in a direction that is missing
-    :param written: the keys that the inventory has
+    :param raw: the values from the inventory, by key
     """
 
     label: str
@@ -43,7 +44,7 @@ class StaticNetwork(NamedTuple):
     via: IPv4Address | None
     known_as: IPv4Network
     filters: Mapping[str, tuple[NetworkRule, ...]]
-    written: frozenset[str]
+    raw: Mapping[str, Any]
 
     @property
     def is_mapped(self) -> bool:
@@ -94,6 +95,8 @@ def _network(entry: object, label: str, parser: FilterParser, problems: Problems
     before = len(problems.messages)
     label, given = checked_entry(entry, label, KEYS, _REQUIRED, problems)
     name = read_text(f"{label}.name", given["name"], problems) if "name" in given else None
+    if name and re.search(r"[\x00-\x1f]", name):
+        problems.add(f"{label}.name", name, "one line without tabs, because plans and logs show the name")
     via = None
     destination, mapped = (_range(given, label, key, problems) for key in ("destination", "mapped_to"))
     if destination and mapped and mapped.prefixlen != destination.prefixlen:
@@ -108,7 +111,7 @@ def _network(entry: object, label: str, parser: FilterParser, problems: Problems
     if len(problems.messages) > before or not name or not destination:
         return None
     filters = {key: rules for key, rules in read.items() if rules is not None}
-    return StaticNetwork(label, name, destination, via, mapped or destination, filters, frozenset(given))
+    return StaticNetwork(label, name, destination, via, mapped or destination, filters, given)
 
 
 def _range(given: Mapping[str, Any], label: str, key: str, problems: Problems) -> IPv4Network | None:

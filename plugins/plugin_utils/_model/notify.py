@@ -11,7 +11,7 @@ from typing import Any
 from urllib.parse import urlsplit
 
 from .._base.problems import Problems, checked_entry, read_entries, suggest
-from .._base.values import one_of, parse_collection
+from .._base.values import command_text, one_of, parse_collection
 from .._clouds import cloud_named
 from .commands import check_no_shell
 
@@ -34,7 +34,7 @@ EVENTS = (
 DEFAULT = ["moved", "stayed", "flapping", "taken", "missing", "restored", "lost", "left", "fenced", "returned"]
 TOPIC = re.compile(r"ocid1\.onstopic\.\S+")
 _EXPECTED = {
-    "command": "the absolute path of a program, with its arguments in the same text",
+    "command": "the absolute path of a program, with its arguments, as one text or as a list",
     "url": "a URL that begins with https:// or http://, without a user name in it",
     "topic": "the OCID of a topic, which begins with ocid1.onstopic.",
 }
@@ -87,9 +87,11 @@ def _parse_hook(entry: object, label: str, cloud: str | None, problems: Problems
         return None
     kind = kinds[0]
     target = given.get(kind)
+    if kind == "command":
+        target = command_text(target) or target
     if target is not None and not _is_usable(kind, target):
         problems.add(f"{label}.{kind}", target, _EXPECTED[kind])
-    elif kind == "command":
+    elif kind == "command" and target:
         check_no_shell(f"{label}.command", target, problems)
     if kind == "topic" and cloud is not None and not cloud_named(cloud).topic_settings:
         problems.add_message(
@@ -104,7 +106,7 @@ def _is_usable(kind: str, target: object) -> bool:
         return False
     try:
         if kind == "command":
-            return target.startswith("/") and bool(shlex.split(target))
+            return "".join(shlex.split(target)[:1]).startswith("/")
         if kind == "topic":
             return bool(TOPIC.fullmatch(target))
         parts = urlsplit(target)

@@ -46,18 +46,23 @@ def routing_of(
     router: Model = {"router": True, "routed_groups": groups, "has_routes": any(vip.routes for vip in vips)}
     if not configured and not (is_shared and groups):
         return router if groups else {"router": False}
-    subnets: list[ModelSubnet] = [
+    routing: ModelRouting = {"subnets": subnets_of(configured), "synced_group": groups[0] if is_shared else ""}
+    logging: Model = {"log_drops": True} if settings.log_drops is True else {}
+    return {**router, "routing": routing, **logging}
+
+
+def subnets_of(vips: Sequence[VipEntry]) -> list[ModelSubnet]:
+    """Return the router settings of the VIPs that have any."""
+    return [
         {
             "vip": str(vip.address),
             "snat": vip.router_settings.snat,
             "isolated": vip.router_settings.isolated,
             "networks": packed(vip.router_settings.networks),
         }
-        for vip in configured
+        for vip in vips
+        if any(vip.router_settings)
     ]
-    routing: ModelRouting = {"subnets": subnets, "synced_group": groups[0] if is_shared else ""}
-    logging: Model = {"log_drops": True} if settings.log_drops is True else {}
-    return {**router, "routing": routing, **logging}
 
 
 def check_isolation(

@@ -12,7 +12,7 @@ from pathlib import PurePosixPath
 from typing import Any
 
 from .._base.problems import Entries, Problems, checked_entry, read_choice, read_entries, read_name, suggest
-from .._base.values import format_value, one_of, parse_int, switch, text
+from .._base.values import command_text, format_value, one_of, parse_int, switch, text
 from .._clouds import cloud_named
 from .._engines import engine_named
 from .._engines.systemd import MAX_TIMEOUT
@@ -26,9 +26,29 @@ AGENT = re.compile(r"ocf:[A-Za-z0-9_-]+:[A-Za-z0-9_.-]+")
 # Units that must run on every node. As a group's service, they would be stopped on the standbys.
 _CLUSTER = ("corosync", "pacemaker", "pcsd", "keepalived", "sshd", "ssh")
 _SECRET = re.compile(r"passw|secret|token|private_?key", re.IGNORECASE)
+# A secret inside a value: a mount option or a variable such as `password=`, the `user%password` of CIFS, or a login in
+# a URL. An option that names a file, such as `secretfile=`, does not match.
+_SECRET_IN_VALUE = re.compile(
+    r"(?:passw(?:or)?d2?|passphrase|secret|token|private_?key|(?<![a-z])pass)=|\buser(?:name)?=[^,\s]*%|://[^/@\s]*:[^/\s]*@",
+    re.IGNORECASE,
+)
+_FILESYSTEM = "ocf:heartbeat:Filesystem"
 # One absolute path. A second one after a space or a comma is a list without its brackets.
 _FILE = re.compile(r"/(?!.*[ ,]/)[^/\x00-\x1f][^\x00-\x1f]*")
-KEYS = ("name", "unit", "agent", "options", "group", "essential", "check", "test", "files", "timeouts", "state")
+KEYS = (
+    "name",
+    "unit",
+    "agent",
+    "options",
+    "group",
+    "essential",
+    "may_run_twice",
+    "check",
+    "test",
+    "files",
+    "timeouts",
+    "state",
+)
 _OPERATIONS = ("start", "stop", "monitor")
 # A smaller number probably means minutes, and a stop that times out gets the node fenced.
 _MIN_TIMEOUT = 10
@@ -52,7 +72,7 @@ def parse_services(
     :param checks: the valid health checks
     """
     services: list[dict[str, Any]] = []
-    for label, entry in _entries(raw, problems):
+    for label, entry in service_entries(raw, problems):
         if not isinstance(entry, Mapping):
             problems.add(label, entry, f"a mapping with the keys name and unit, such as {_EXAMPLE}")
             continue
@@ -69,6 +89,7 @@ def parse_services(
             "agent": _agent(label, given.get("agent"), engine, fencing, cloud, problems),
             "options": _options(label, given, problems),
             "essential": _essential(label, given.get("essential"), problems),
+            **_may_run_twice(label, given, problems),
             **_check(label, given, problems),
             **_test(label, given, problems),
             **_files(label, given, problems),
@@ -93,7 +114,7 @@ def absent_services(raw: object, services: Iterable[Mapping[str, Any]], problems
     :param services: the services that are present. One of them may have the name of an absent unit
     """
     present, absent = {service["unit"] or service["name"] for service in services}, []
-    for label, entry in _entries(raw, problems):
+    for label, entry in service_entries(raw, problems):
         if isinstance(entry, Mapping) and one_of(entry.get("state"), STATES) == "absent":
             found = _unit(label, entry.get("unit"), problems) or str(entry.get("name")).lower()
             if found in present:
@@ -102,16 +123,16 @@ def absent_services(raw: object, services: Iterable[Mapping[str, Any]], problems
     return absent
 
 
-def _entries(raw: object, problems: Problems) -> Entries:
+def service_entries(raw: object, problems: Problems) -> Entries:
+    """Return the entries of ``cloudvip_services`` as the user has written them."""
     return read_entries("cloudvip_services", raw, KEYS, f"a list of services, such as [{_EXAMPLE}]", problems)
 
 
 def disk_of(service: Mapping[str, Any]) -> dict[str, str] | None:
     """Return the `device`, the `directory` and the mount `options` of a service that mounts a file system."""
     options = service.get("options", {})
-    if service.get("agent") != "ocf:heartbeat:Filesystem" or not {"device", "directory"} <= options.keys():
+    if service.get("agent") != _FILESYSTEM or not {"device", "directory"} <= options.keys():
         return None
-    # The other mount options may hold a password.
     read_only = "ro" if "ro" in options.get("options", "").split(",") else ""
     return {"device": options["device"], "directory": options["directory"], "options": read_only}
 
@@ -170,10 +191,11 @@ def _options(label: str, given: Mapping[str, Any], problems: Problems) -> dict[s
         problems.add(f"{label}.options", options, "none, as only an agent has options; a unit has its own files")
     found = {}
     for name, value in options.items():
-        if _SECRET.search(str(name)):
+        if _SECRET.search(str(name)) or _SECRET_IN_VALUE.search(str(value)):
             problems.add_message(
                 f"{label}.options.{name}: expected no secret, because anyone who may query the cluster can read it. "
-                "Write it into a file on the nodes that only the service can read"
+                "Write it into a file on the nodes that only the service can read. A mount names that file with "
+                "credentials= for CIFS, or with secretfile= for Ceph"
             )
         elif text(value) is None and not isinstance(value, (bool, float)):
             problems.add(f"{label}.options.{name}", value, "a text or a number")
@@ -189,6 +211,16 @@ def _essential(label: str, value: object, problems: Problems) -> bool:
     return essential is not False
 
 
+def _may_run_twice(label: str, given: Mapping[str, Any], problems: Problems) -> dict[str, bool]:
+    value = switch(given.get("may_run_twice", False))
+    if value is None:
+        expectation = "false, or true for a service that may start before a lost holder is fenced"
+        problems.add(f"{label}.may_run_twice", given["may_run_twice"], expectation)
+    elif value and given.get("agent") == _FILESYSTEM:
+        problems.add(f"{label}.may_run_twice", True, "false, because two mounts destroy a file system")
+    return {"may_run_twice": True} if value else {}
+
+
 def _check(label: str, given: Mapping[str, Any], problems: Problems) -> dict[str, Any]:
     if "check" not in given:
         return {}
@@ -201,7 +233,7 @@ def _check(label: str, given: Mapping[str, Any], problems: Problems) -> dict[str
 def _test(label: str, given: Mapping[str, Any], problems: Problems) -> dict[str, str]:
     if "test" not in given:
         return {}
-    command = given["test"].strip() if isinstance(given["test"], str) else ""
+    command = command_text(given["test"]) or ""
     try:
         program = shlex.split(command)[0]
     except (ValueError, IndexError):
@@ -209,7 +241,7 @@ def _test(label: str, given: Mapping[str, Any], problems: Problems) -> dict[str,
     if re.fullmatch(r"/.+|[\w.+-]+", program):
         check_no_shell(f"{label}.test", command, problems)
     else:
-        problems.add_message(f"{label}.test: expected one program and its arguments in a text, such as test: nginx -t")
+        problems.add_message(f"{label}.test: expected one program and its arguments, such as test: nginx -t")
     return {"test": command}
 
 

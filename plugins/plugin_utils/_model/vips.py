@@ -101,6 +101,8 @@ def parse_vips(raw: object, settings: Settings, problems: Problems) -> list[VipE
         problems.add("cloudvip_vips", raw, expectation)
     parsed = [parse_vip(entry, label, VIP_KEYS, REQUIRED_KEYS, settings, problems) for label, entry in vips]
     parsed += [parse_vip(entry, label, POD_KEYS, POD_REQUIRED_KEYS, settings, problems) for label, entry in pods]
+    for entry in settings.dropped:
+        parsed.append(parse_vip(entry, f"The removed VIP {entry['name']}", POD_KEYS, {}, settings, problems))
     return [vip for vip in parsed if vip is not None]
 
 

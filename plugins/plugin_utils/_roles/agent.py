@@ -4,9 +4,11 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Iterator
 from typing import Any
 
+from ...module_utils._host import MODEL_FILE
 from .._agent import network, plan
 from .._agent.config import agent_config
 from .._agent.generation import known_generations
@@ -17,6 +19,7 @@ from .._base.sealing import unsealed_model
 from .._base.values import nice_json
 from .._clouds import cloud_of
 from .._inventory.inputs import facts_of
+from .._model.applied import model_file
 from .role import Result, RolePlanner, file_differs
 
 
@@ -24,7 +27,7 @@ class AgentPlanner(RolePlanner):
     """Plans the agent's configuration. Removed groups and interfaces stay in it until the engine has released them."""
 
     name = "vip_agent"
-    short_path_reasons = (file_differs(ACTIVE_CONFIG),)
+    short_path_reasons = (file_differs(ACTIVE_CONFIG), file_differs(MODEL_FILE))
 
     def plan(self) -> dict[str, Any]:
         """Return the agent's configuration, and the settings for network managers and services."""
@@ -42,7 +45,7 @@ class AgentPlanner(RolePlanner):
         peers = [name for name in model["nodes"] if name != node and name in task.variables["groups"]["all"]]
         known = known_generations([fact, *facts_of(peers, task.hostvars, {}).values()])
         private_ips = self.input("private_ips") or None
-        # The digests in config.json are those of the whole commands. The plan is registered, so its tests stay sealed.
+        # The generation's digest covers the whole commands. The plan is registered, so its tests stay sealed.
         whole = unsealed_model(model, task.values)
         config = agent_config(whole, node, fact["vnics"], private_ips, settings, task.check_mode, known=known)
         if tests := service_tests(model):
@@ -55,6 +58,7 @@ class AgentPlanner(RolePlanner):
             # Ansible visits every value of a registered result for every task, and a router has thousands of networks.
             "config": {key: value for key, value in config.items() if key not in ("routing", "site")},
             "config_json": nice_json(config),
+            "model_json": json.dumps(model_file(model), sort_keys=True),
             "needs_timer": bool(
                 config["interfaces"] or config["shared_interfaces"] or "mtus" in config or gets_ocid_rules
             ),
@@ -76,7 +80,10 @@ class AgentPlanner(RolePlanner):
             yield "remove the services of a router"
 
     def effects(self) -> Iterator[str]:
-        """Yield the units that the cluster takes control of, and those that it gives back."""
+        """Yield the checks that take effect, and the units that the cluster takes control of or gives back."""
+        # Only the node can compare the checks' arguments, which the models lack.
+        tried = (self.internal("check_trial") or {}).get("report", {})
+        yield from (f"put the health check {name} into force" for name in tried.get("new_checks", ()))
         services, site = self.planned["services"], self.input("vnic").get("site") or {}
         for unit in (service["unit"] for service in services["following"]):
             if unit.removesuffix(".service") not in site.get("units", ()):

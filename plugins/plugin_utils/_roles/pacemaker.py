@@ -83,6 +83,9 @@ class PacemakerPlanner(RolePlanner):
         problems = Problems()
         options = totem.parse(self.input("totem"), int(self.input("token")), self.consensus, problems)
         refuse(problems.messages or differences(self.nodes, self.task.hostvars, [totem.VARIABLE]))
+        if options and self.model["engine"] == self.name:
+            states = {node: self.task.variable_of(node, "__pacemaker_state") or {} for node in self.nodes}
+            refuse(totem.ignored(options, {node: state.get("unknown_options", ()) for node, state in states.items()}))
         return options
 
     def membership(self, cluster: PacemakerCluster) -> dict[str, Any]:

@@ -1,179 +1,218 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # This plugin util is PRIVATE to the collection.
-"""Find what a run would take from a running cluster, or change in it, only because the inventory lacks a line.
+"""Find the changes that would take service away or open something, and that no written value asks for.
 
-A stale checkout or a forgotten file of variables is a valid inventory. Only the nodes' configuration shows the gap.
+A stale checkout, a forgotten file of variables and a truncated list of customers are all valid inventories. Only the
+applied model shows the gap.
 """
 
 from __future__ import annotations
 
-import re
-from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import replace
-from ipaddress import ip_address, ip_network
-from typing import Any
+from collections.abc import Callable, Collection, Mapping, Sequence
+from dataclasses import dataclass, replace
+from functools import cached_property
+from ipaddress import ip_network
+from typing import Any, NamedTuple, cast
 
-from ...module_utils._secrets import masked
-from .._agent.generation import own_generation
-from .._agent.site import parse_customer_keys, service_digests
-from .._base.problems import Problems
-from .._base.settings import Settings
+from .._base.losses import Loss
+from .._base.problems import Problems, read_entries
+from .._base.settings import TABLE, Settings
 from .._base.types import Model
-from .._clouds import cloud_of
-from .._model.filters import ALL, EVERYONE, PEER_KEYS
+from .._model import filters
+from .._model.open_ports import read_port_range
+from .._model.services import service_entries
 from .._model.vips import VipEntry, parse_vips
+from .difference import Change, difference
+from .entries import Entry, Kind
 
-Data = Mapping[str, Any]
-# Whether the inventory gives a node a value for a setting, by the names of the setting and of the node.
-IsWritten = Callable[[str, str], bool]
-
-
-def omissions(model: Model, raw_vips: object, settings: Settings, is_written: IsWritten) -> list[str]:
-    """Return a refusal, with both ways out, for each thing that the nodes run and the inventory does not mention."""
-    settings = replace(settings, cloud=model["cloud"])
-    vips = parse_vips(raw_vips, settings, Problems())
-    # A generated VIP goes when the user writes an entry that replaces it.
-    generated = parse_vips([], replace(settings, pods=[]), Problems())
-    named = {str(vip.address) for vip in (*vips, *generated)}
-    # The cloud may have given the address of a deleted VIP to a new node. No entry can name it then.
-    named |= {port["private_ip"] for member in model["members"].values() for port in member["vnics"]}
-    found = []
-    for fact in _newest(model, settings.facts or {}):
-        site = fact.get("site") or {}
-        dropped = [address for address in fact["vips"] if address not in named]
-        found += [_dropped_vip(address, site, vips, bool(cloud_of(model).pods)) for address in dropped]
-        found += _dropped_services(model, site)
-        found += _switches(site, vips, dropped)
-        found += _customers(site, vips)
-        found += _settings(model, site, is_written)
-        if not dropped:
-            found += _forwarding(model, fact, is_written)
-    return [f"cluster '{model['cluster']}': {refusal}" for refusal in dict.fromkeys(found)]
+# The number of networks that one run removes without consent. A generated list may lose any number by accident.
+MOST_REMOVED_NETWORKS = 5
 
 
-def _newest(model: Model, facts: Mapping[str, Data | None]) -> list[Data]:
-    """Return the facts of the nodes with the cluster's newest configuration.
+class Omission(NamedTuple):
+    """A change that needs the user's consent. `reason` says what the inventory lacks."""
 
-    A node that was down has what its peers have removed since, and a reused machine has another cluster's.
+    change: Change
+    reason: str
+
+
+@dataclass(frozen=True)
+class Inventory:
+    """A cluster's valid input as the user has written it, which the model does not show.
+
+    :param is_written: whether a node has a value for a setting, by the names of the setting and of the node
+    :param emptied: the names of the VIPs whose `networks` is a literal `[]`, and not the result of a template
     """
 
-    def rank(fact: Data) -> tuple[bool, int]:
-        site = fact.get("site") or {}
-        return site.get("cluster", model["cluster"]) == model["cluster"], own_generation(site)
+    raw_vips: object
+    settings: Settings
+    is_written: Callable[[str, str], bool]
+    emptied: Collection[str] = ()
 
-    configured = [fact for fact in facts.values() if fact and "vips" in fact and (fact["vips"] or fact.get("site"))]
-    return [fact for fact in configured if rank(fact) == max(map(rank, configured))]
+    @cached_property
+    def vips(self) -> dict[str, VipEntry]:
+        """The VIPs and PODs by address, also the absent ones."""
+        return {str(vip.address): vip for vip in parse_vips(self.raw_vips, self.settings, Problems())}
 
+    @cached_property
+    def generated(self) -> set[str]:
+        """The addresses of the generated VIPs, also of those that an entry of the user's replaces."""
+        return {str(vip.address) for vip in parse_vips([], replace(self.settings, pods=[]), Problems())}
 
-def _dropped_vip(address: str, site: Data, vips: Sequence[VipEntry], has_pods: bool) -> str:
-    known = site.get("vips", {}).get(address, {})
-    name = known.get("name", "")
-    # The entry needs a name of its own if the VIP's name now has another address.
-    free = name if name and all(vip.name != name for vip in vips) else _as_name(f"old-{address[-27:]}")
-    line = f"{{name: {free}, address: '{address}/{known.get('prefix', 'PREFIX')}', state: absent}}"
-    return (
-        f"cloudvip_vips lacks {address}{f' ({name})' if name else ''}: expected every VIP that the cluster serves. "
-        f"Restore its line; or, to remove the VIP, list it as {line}"
-        + (". A POD goes into cloudvip_pods, with its subnet_id" if has_pods else "")
-    )
+    @cached_property
+    def networks(self) -> dict[str, Mapping[str, Any]]:
+        """The keys of each network, by its identity as an `Entry`."""
+        return {
+            f"{address} {network.destination}": network.raw
+            for address, vip in self.vips.items()
+            for network in vip.router_settings.networks
+        }
 
-
-def _dropped_services(model: Model, site: Data) -> Iterator[str]:
-    wanted = service_digests(model)
-    named = {each["id"] for each in wanted} | set(model.get("absent_services", ()))
-    lines = {unit: f"name: {_as_name(unit)}, unit: {unit}" for unit in site.get("units", ())}
-    lines |= {name: f"name: {name}" for name in site.get("agents", ())}
-    # An agent has no unit to know it by. With the same options, it is the same service under a new name.
-    agents = [(each["agent"], each["options"]) for each in wanted if each["id"] not in lines]
-    for each in site.get("services", ()):
-        if each["id"] in site.get("agents", ()) and (each["agent"], each["options"]) in agents:
-            named.add(each["id"])
-    for service in (each for each in lines if each not in named):
-        yield (
-            f"cloudvip_services lacks {service}: expected every service that the cluster runs. Restore its line; or, "
-            f"to stop and remove the service, list it as {{{lines[service]}, state: absent}}"
-        )
+    def keys_of(self, entry: Entry) -> Mapping[str, Any]:
+        """Return the keys that the user has written for a VIP, a network or a service."""
+        if entry.kind is Kind.VIP:
+            return self.vips[entry.identity].raw
+        if entry.kind is Kind.NETWORK:
+            return self.networks[entry.identity]
+        services = (each for _label, each in service_entries(self.settings.services, Problems()))
+        return next(each for each in services if str(each["name"]).lower() == entry.name and not _is_absent(each))
 
 
-def _switches(site: Data, vips: Sequence[VipEntry], dropped: Sequence[str]) -> Iterator[str]:
-    """Yield a refusal for each subnet that would go on being served, and lose its SNAT or isolation."""
-    for key, words in (("snat", "SNAT"), ("isolated", "isolation")):
-        for address in (each for each in site.get("behind", {}).get(key, ()) if each not in dropped):
-            subnet = [vip for vip in vips if ip_address(address) in ip_network((vip.address, vip.prefix), strict=False)]
-            present = [vip for vip in subnet if vip.state == "present"]
-            # The key affects the whole subnet, so it passes to the other VIPs there when its own VIP is removed.
-            heirs = [vip for vip in present if str(vip.address) == address] or present
-            is_kept = any(getattr(vip.router_settings, key) for vip in present)
-            if heirs and not is_kept and not any(key in vip.raw for vip in heirs):
-                yield (
-                    f"{heirs[0].label}.{key} is not set: expected a value, because the subnet of {address} has "
-                    f"{words} now. Restore {key}: true; or, to end it, write {key}: false"
-                )
+def _is_absent(entry: Mapping[str, Any]) -> bool:
+    return str(entry.get("state")).lower() == "absent"
 
 
-def _customers(site: Data, vips: Sequence[VipEntry]) -> Iterator[str]:
-    """Yield a refusal for each network that would stay, and lose its mapping, a filter, or the peers of a rule."""
-    stored = parse_customer_keys(site.get("customers", ""))
-    present = ((vip.address, each) for vip in vips if vip.state == "present" for each in vip.router_settings.networks)
-    for address, network in present:
-        had = stored.get(f"{address} {network.destination}", [])
-        for key, value in (text.partition(" ")[::2] for text in had):
-            if key == "mapped_to" and key not in network.written:
-                yield (
-                    f"{network.label}.{key} is not set: expected a value, because the network is mapped now. Restore "
-                    f"{key}: {value}; or, to end that, write {key}: {network.destination}"
-                )
-            elif not value and key not in network.written:
-                yield (
-                    f"{network.label}.{key} is not set: expected a value, because the routers filter these connections "
-                    f"now. Restore it; or, to let all pass, write {key}: {ALL}"
-                )
-        for key, rule in ((key, rule) for key, rules in network.filters.items() for rule in rules if not rule.peer):
-            start, end = f"{key} {rule.protocol}/{rule.ports} ", PEER_KEYS[key]
-            peers = [text.removeprefix(start) for text in had if text.startswith(start)]
-            if peers and EVERYONE not in peers:
-                yield (
-                    f"{network.label}.{key} lacks `{end}` for {rule.ports or rule.protocol}: expected a value, "
-                    f"because it has one now. Restore {end}: [{', '.join(peers)}]; or write {end}: {EVERYONE}"
-                )
+def _has(keys: Mapping[str, Any], key: str) -> bool:
+    # Before ansible-core 2.19, a template turns null into an empty string.
+    return keys.get(key) not in (None, "")
 
 
-def _settings(model: Model, site: Data, is_written: IsWritten) -> Iterator[str]:
-    for node in model["nodes"]:
-        had, wanted = (_guarded(each, node) for each in (site, model))
-        for name in (name for name in had if name in wanted and had[name] != wanted[name]):
-            if not is_written(name, node):
-                yield _unwritten(name, had[name], wanted[name])
+def omissions(applied: Model, wanted: Model, inventory: Inventory) -> list[Omission]:
+    """Return the changes from the applied model to the wanted one that need the user's consent."""
+    changes = difference(applied, wanted)
+    judge = _Judge(applied, wanted, inventory, changes)
+    found = (Omission(change, judge.reason(change)) for change in changes if change.loss is not Loss.HARMLESS)
+    return [omission for omission in found if omission.reason]
 
 
-def _guarded(values: Data, node: str) -> dict[str, str]:
-    """Return the settings of a model or a `site` that decide who serves. Unknown ones are left out."""
-    found = {name: values.get(name) for name in ("cloud", "engine", "fencing")}
-    found["elector"] = values.get("electors", {}).get(node, values.get("elector"))
-    return {name: value for name, value in found.items() if value is not None}
+@dataclass(frozen=True)
+class _Judge:
+    """Decides for each change whether the inventory asks for it. The methods return what it lacks, or else ""."""
+
+    applied: Model
+    wanted: Model
+    inventory: Inventory
+    changes: Sequence[Change]
+
+    def reason(self, change: Change) -> str:
+        entry = change.entry
+        if not change.key:
+            removals = {
+                Kind.VIP: self._removed_vip,
+                Kind.NETWORK: self._removed_network,
+                Kind.SERVICE: self._removed_service,
+                Kind.CHECK: self._removed_check,
+            }
+            return removals[entry.kind](entry)
+        if change.key == "router":
+            return self._ended_forwarding(change)
+        if entry.kind in (Kind.CLUSTER, Kind.NODE):
+            return self._changed_setting(change)
+        if entry.kind is Kind.SUBNET:
+            return self._changed_subnet(change)
+        return self._changed_key(change)
+
+    def _removed_vip(self, vip: Entry) -> str:
+        # The cloud may have given the address of a deleted VIP to a new node. No entry can name it then.
+        of_nodes = {port["private_ip"] for member in self.wanted["members"].values() for port in member["vnics"]}
+        if vip.identity in {*self.inventory.vips, *self.inventory.generated, *of_nodes}:
+            return ""
+        return "no entry has this address"
+
+    def _removed_network(self, network: Entry) -> str:
+        vip = self.inventory.vips.get(network.values["VIP"])
+        if vip is None:
+            return "its VIP is missing" if self._is_vip_missing(network.values["VIP"]) else ""
+        if self._loses_all_networks(vip):
+            return ""
+        if not _has(vip.raw, "networks"):
+            return f"VIP {vip.name} has no value for `networks`"
+        if self._removed_networks > MOST_REMOVED_NETWORKS:
+            return f"more than {MOST_REMOVED_NETWORKS} networks are missing"
+        return ""
+
+    def _is_vip_missing(self, address: str) -> bool:
+        return bool(self._removed_vip(Entry(Kind.VIP, address, "", {})))
+
+    def _loses_all_networks(self, vip: VipEntry) -> bool:
+        """Return whether the user has written that the VIP is to have no networks."""
+        return vip.state == "absent" or vip.name in self.inventory.emptied
+
+    @cached_property
+    def _removed_networks(self) -> int:
+        """The number of networks that go only because their own lines are missing."""
+        removed = (each.entry for each in self.changes if each.entry.kind is Kind.NETWORK and not each.after)
+        vips = (self.inventory.vips.get(network.values["VIP"]) for network in removed)
+        return sum(1 for vip in vips if vip and not self._loses_all_networks(vip))
+
+    def _removed_service(self, service: Entry) -> str:
+        return "" if service.identity in self.wanted.get("absent_services", ()) else "cloudvip_services lacks it"
+
+    def _removed_check(self, _check: Entry) -> str:
+        return self._unset("checks", self.wanted["nodes"][0])
+
+    def _unset(self, name: str, node: str) -> str:
+        return "" if self.inventory.is_written(name, node) else f"cloudvip_{name} is not set"
+
+    def _changed_setting(self, change: Change) -> str:
+        # `cloudvip_forwarding: auto` keeps what routers forward, and `unnamed_forwarding` refuses whatever else it
+        # could open.
+        if change.key == "forwarding" or change.new not in (TABLE[change.key].default, "", [], {}):
+            return ""
+        return self._unset(change.key, change.entry.identity or self.wanted["nodes"][0])
+
+    def _ended_forwarding(self, change: Change) -> str:
+        """Judge routers that stop forwarding. If they lose a VIP, a route or a network, that change is judged."""
+        had_declared = self.applied.get("has_routes") or self.applied.get("routing", {}).get("subnets")
+        loses_vip = any(each.entry.kind is Kind.VIP and not each.after for each in self.changes)
+        if change.new or had_declared or loses_vip or self.wanted["forwarding"] == "none":
+            return ""
+        return "no VIP group has several subnets any more, and cloudvip_forwarding is not none"
+
+    def _changed_subnet(self, change: Change) -> str:
+        """Judge the end of SNAT or isolation. The key passes to the subnet's other VIPs when its own VIP goes."""
+        if change.new:
+            return ""
+        subnet = ip_network(change.entry.identity)
+        present = [vip for vip in self.inventory.vips.values() if vip.state == "present" and vip.address in subnet]
+        had = {each["vip"] for each in self.applied["routing"]["subnets"] if dict(each)[change.key]}
+        heirs = [vip for vip in present if str(vip.address) in had] or present
+        if any(_has(vip.raw, change.key) for vip in heirs):
+            return ""
+        return f"VIP {heirs[0].name} has no value for `{change.key}`"
+
+    def _changed_key(self, change: Change) -> str:
+        keys = self.inventory.keys_of(change.entry)
+        if not _has(keys, change.key):
+            return f"it has no value for `{change.key}`"
+        if change.key in ("ports", *filters.PEER_KEYS) and isinstance(change.old, list):
+            return _incomplete_rule(change.key, keys[change.key], change.old, change.new)
+        return ""
 
 
-def _forwarding(model: Model, fact: Data, is_written: IsWritten) -> Iterator[str]:
-    """Yield a refusal if routers would stop forwarding, although the inventory has removed no VIP, route or network."""
-    site = fact.get("site") or {}
-    if not site.get("router") or model["router"] or site.get("has_routes") or any(site.get("behind", {}).values()):
-        return
-    is_wanted = model["forwarding"] == "none" and is_written("forwarding", model["nodes"][0])
-    if not is_wanted and not any(vip["address"] in fact["vips"] for vip in model["absent"]):
-        yield (
-            "no VIP group has several subnets any more: expected cloudvip_forwarding: none, because the nodes are "
-            "routers now. Restore the `group` of the VIPs; or, to stop forwarding, write that line"
-        )
-
-
-def _unwritten(name: str, had: str, wanted: str) -> str:
-    variable = f"cloudvip_{name}"
-    old, new = (masked(variable, value) or "''" for value in (had, wanted))
-    return (
-        f"{variable} is not set: expected a value, because the cluster does not run with the default. Restore "
-        f"{variable}: {old}; or, to change it, write {variable}: {new}"
-    )
-
-
-def _as_name(text: str) -> str:
-    return re.sub(r"[^a-z0-9]+", "-", text.lower()).lstrip("-0123456789")[:32] or "old"
+def _incomplete_rule(key: str, raw: object, old: list[dict[str, str]], new: object) -> str:
+    """Return the key whose default has turned one of the old rules into another, as a reason; otherwise ""."""
+    if not isinstance(new, list):
+        return ""
+    lost = [rule for rule in old if rule not in new]
+    end = filters.PEER_KEYS.get(key)
+    for _label, entry in read_entries(key, raw, filters.KEYS, "", Problems()):
+        written = cast("Mapping[str, Any]", entry)
+        ports = read_port_range(written["port"], key, Problems()) if _has(written, "port") else ""
+        protocol = str(written.get("protocol") or "tcp").lower()
+        had = [rule for rule in old if (rule["protocol"], rule["ports"]) == (protocol, ports)]
+        if not _has(written, "protocol") and not had and any(rule["ports"] == ports for rule in lost):
+            return f"the rule for {ports} has no value for `protocol`"
+        if end and end not in written and had and all(rule["peer"] != filters.EVERYONE for rule in had):
+            return f"the rule for {ports or protocol} has no value for `{end}`"
+    return ""

@@ -40,14 +40,23 @@ def _refuse_in_inventory(task: Action, name: str) -> None:
         )
 
 
+def _refuse_several_clusters(task: Action, nodes: list[str]) -> None:
+    clusters = sorted({str(task.variable_of(node, "cloudvip_cluster")) for node in nodes})
+    if len(clusters) > 1:
+        raise RefusalError(f"Expected one cluster, not {', '.join(clusters)}: add --limit {clusters[0]}")
+    members = list(task.variable_of(nodes[0], "cloudvip_nodes") or nodes)
+    if not set(nodes) <= set(members):
+        raise RefusalError(
+            f"Expected one cluster, but several are called {clusters[0]}: add --limit {','.join(members)}"
+        )
+
+
 def plan_move(
     task: Action, *, nodes: list[str], answers: str, group: str = "", target: str = "", force: bool = False
 ) -> Result:
     """Return the planned `moves` of a cluster's VIP groups, and a `summary`. Refuse nodes of several clusters."""
-    clusters = sorted({str(task.variable_of(node, "cloudvip_cluster")) for node in nodes})
     try:
-        if len(clusters) > 1:
-            raise RefusalError(f"Expected one cluster, not {', '.join(clusters)}: add --limit {clusters[0]}")
+        _refuse_several_clusters(task, nodes)
         if force:
             _refuse_in_inventory(task, "move_force")
         statuses, examined = _answers(task, nodes, answers), examined_of(nodes, task.hostvars)
@@ -134,6 +143,7 @@ def plan_drill(
     port: int = 0,
 ) -> Result:
     """Return the plan of a failover drill, with a random `token` that identifies its pings. Refuse an unsafe drill."""
+    _refuse_several_clusters(task, nodes)
     known = {
         node: {
             **{name: task.variable_of(node, name) for name in ("cloudvip_cluster", "cloudvip_cloud", EXAMINED)},

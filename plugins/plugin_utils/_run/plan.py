@@ -8,9 +8,8 @@ from collections.abc import Mapping
 from typing import Any
 
 from .._agent.network import loses_zones, reboot_warnings
-from .._agent.site import agent_fingerprint, site_changes
+from .._agent.site import agent_fingerprint
 from .._base.action import Action
-from .._base.sealing import unsealed_model
 from .._base.types import Model
 from .._clouds import cloud_of
 from .._inventory.clusters import nodes_of
@@ -18,7 +17,7 @@ from .._inventory.inputs import facts_of
 from .._reports.nodes import vip_unsettled
 from .._reports.statuses import ClusterStatuses
 from .._reports.verdict import judge
-from .changes import changes
+from .changes import changes, site_changes
 from .survey import PREPARING, Survey, roles_of
 
 
@@ -50,7 +49,7 @@ def plan_run(task: Action) -> dict[str, Any]:
         surveys = {node: own["__run_survey"] for node, own in nodes.items()}
         if roles := roles_with_work(model, surveys):
             work.update(dict.fromkeys(nodes, roles))
-            in_inventory[model["cluster"]] = changes(unsealed_model(model, nodes[host]), facts, agent_fingerprint())
+            in_inventory[model["cluster"]] = changes(model, facts, agent_fingerprint())
             on_nodes[model["cluster"]] = _with_nodes(surveys)
             losing_zones += [node for node, fact in facts.items() if loses_zones(model, node, fact)]
             if only_vips_differ(model, surveys, facts_of(model["nodes"], task.hostvars, {})):
@@ -103,7 +102,8 @@ def only_vips_differ(model: Model, surveys: Mapping[str, Survey], facts: Mapping
     if not any(survey["work"] for survey in surveys.values()):
         return False
     # A changed setting such as cloudvip_fencing may also affect only config.json and the CIB, but needs further tasks.
-    return not (any(survey["needs_full_path"] for survey in surveys.values()) or site_changes(model, facts))
+    needs_full_path = any(survey["needs_full_path"] for survey in surveys.values())
+    return not needs_full_path and not site_changes(model, facts, agent_fingerprint())
 
 
 def roles_with_work(model: Model, surveys: Mapping[str, Survey]) -> list[str]:

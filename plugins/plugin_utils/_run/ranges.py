@@ -11,9 +11,9 @@ from collections.abc import Collection, Iterator, Mapping
 from ipaddress import IPv4Network
 from typing import Any, NamedTuple
 
-from .._agent.site import parse_customer_keys
 from .._base.types import Model
 from .._model.absence import VARIABLE
+from .._model.applied import applied_model
 from .._model.networks import all_networks, known_as
 
 
@@ -26,13 +26,13 @@ class Owner(NamedTuple):
     known_as: str
 
 
-def former_owners(model: Model, site: Mapping[str, Any]) -> list[list[str]]:
+def former_owners(model: Model, fact: Mapping[str, Any]) -> list[list[str]]:
     """Return the customers that absent nodes may still have, and that the model has changed or lacks.
 
-    :param site: the section of a node that is up. It has the result of the previous run, if a node was absent then too.
+    :param fact: that of a node that is up. It has the result of the previous run, if a node was absent then too.
     """
-    earlier = (Owner(*fields) for fields in site.get("former_owners", ()))
-    former = {*earlier, *_stored_owners(site)} - _owners(model)
+    earlier = (Owner(*fields) for fields in fact["site"].get("former_owners", ()))
+    former = {*earlier, *_owners(applied_model(fact) or {})} - _owners(model)
     return [list(owner) for owner in sorted(former)]
 
 
@@ -63,16 +63,3 @@ def _shift(owner: Owner) -> int:
 
 def _owners(model: Model) -> set[Owner]:
     return {Owner(each["name"], vip, each["destination"], known_as(each)) for vip, each in all_networks(model)}
-
-
-def _stored_owners(site: Mapping[str, Any]) -> Iterator[Owner]:
-    """Yield the customers of a section `site`: see `routing_summary` and `customer_keys`."""
-    destinations = {}
-    for place, words in parse_customer_keys(site.get("customers", "")).items():
-        if words[0].startswith("mapped_to "):
-            destinations[words[0].removeprefix("mapped_to ")] = place.partition(" ")[2]
-    behind = site.get("behind", {})
-    for place, network in zip(behind.get("places", ()), behind.get("networks", ()), strict=False):
-        name, _space, vip = place.rpartition(" ")
-        known = network.partition(" ")[0]
-        yield Owner(name, vip, destinations.get(known, known), known)

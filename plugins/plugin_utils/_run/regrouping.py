@@ -7,9 +7,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 
-from .._agent.generation import own_generation
 from .._base.types import Model, ModelGroup
 from .._engines import engine_of
+from .._model.applied import own_generation
 
 Facts = Mapping[str, Mapping[str, Any]]
 
@@ -30,8 +30,8 @@ def forced_moves(model: Model, facts: Facts) -> Iterator[str]:
     """
     claims = [_Claim(node, **claim) for node, fact in facts.items() for claim in fact.get("claims", ())]
     # A node that was absent still has the groups of an earlier run.
-    sites = [fact.get("site", {}) for fact in facts.values()]
-    newest = [site for site in sites if own_generation(site) == max(map(own_generation, sites))]
+    highest = max(map(own_generation, facts.values()), default=0)
+    newest = [fact.get("site", {}) for fact in facts.values() if own_generation(fact) == highest]
     for group in model["groups"]:
         # Skip the VIPs that an interrupted run has put into the group. Only a run can finish that, and no move.
         placed = {address for site in newest for address in site.get("groups", {}).get(group["name"], ())}

@@ -139,12 +139,13 @@ def _status(cluster: ClusterStatuses, fact: StatusFact) -> dict[str, Any]:
 
 
 def _clusters(task: Action, hosts: list[str], answers: str, cloud: str) -> list[ClusterStatuses]:
-    clusters: dict[str, ClusterStatuses] = {}
+    # Two clusters may have one name, if the inventory has a mistake.
+    clusters: dict[tuple[str, ...], ClusterStatuses] = {}
     for host in hosts:
         registered = task.variable_of(host, answers)
         name, nodes = str(registered["cluster"]), list(registered["nodes"])
         absent = [node for node in nodes if node not in registered["present"]]
-        cluster = clusters.setdefault(name, ClusterStatuses(name, nodes, absent))
+        cluster = clusters.setdefault((name, *sorted(nodes)), ClusterStatuses(name, nodes, absent))
         if cloud and task.in_play(registered["present"])[:1] == [host]:
             cluster.add_examined(task.variable_of(host, cloud, {}))
         if registered["ask"]:

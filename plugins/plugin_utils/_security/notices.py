@@ -7,6 +7,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 
 from .._base.types import Model
+from .._model.applied import applied_model
+from .._model.networks import all_networks, known_as
 from .links import Data, SecurityView, rules_for_ports
 from .route_tables import inbound_routes
 from .routers import Router
@@ -20,8 +22,8 @@ def new_customers(model: Model, facts: Mapping[str, Data], view: SecurityView) -
     :param facts: the fact `cloudvip_vnic` of each node, from before the run has configured the nodes
     """
     had_vips = {address for fact in facts.values() for address in fact.get("vips", ())}
-    behind = (fact.get("site", {}).get("behind", {}) for fact in facts.values())
-    had_networks = {text.split()[0] for each in behind for text in each.get("networks", ())}
+    applied = filter(None, map(applied_model, facts.values()))
+    had_networks = {known_as(network) for each in applied for _vip, network in all_networks(each)}
     vips = {vip["address"] for link in view.links for vip in link.vips} - had_vips
     networks = {network for link in view.links for network in link.known_networks} - had_networks
     for finding in Router(view, model["nodes"][0]).unserved_customers(vips, networks):

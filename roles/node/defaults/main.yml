@@ -7,6 +7,8 @@ node_absent_nodes: "{{ cloudvip_absent_nodes | default('', true) | regex_findall
 node_leaving_node: ""
 # Whether this run removes the whole cluster.
 node_tears_down: false
+# Whether this run applies the VIPs and the settings, and so has to validate them.
+node_applies_settings: true
 node_vips: "{{ cloudvip_vips | default([] if cloudvip_pods is defined else none) }}"
 
 # begin of what `make reference` writes from plugins/plugin_utils/_base/settings.py

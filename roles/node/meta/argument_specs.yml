@@ -22,6 +22,11 @@ argument_specs:
       node_vips: &vips
         description: The VIPs, each with a C(name), an C(address) and a C(prefix). The manual's page on the inventory has all keys.
         type: raw
+      node_applies_settings:
+        description: Whether the same run applies the VIPs and the settings. Otherwise they are not validated.
+        type: bool
+        default: true
+        version_added: "0.10.0"
       <<: &settings
         # begin of what `make reference` writes from plugins/plugin_utils/_base/settings.py
         node_engine:
@@ -205,9 +210,10 @@ argument_specs:
           description: >-
             Services that run on the holder of a VIP group. They start in this order after the VIPs, and stop in the reverse before them. Each
             has a C(name) and a C(unit) of systemd. With fencing, an OCF C(agent) with C(options) can take the place of a unit. C(group) is
-            the VIP group, by default C(main). With C(essential=false), the VIPs stay where they are if the service fails. A unit may have a
-            C(check), a health check that counts only where the service runs. C(test) is a command that shows whether the service could start
-            on a standby. C(files) must be equal on all nodes. An agent may have C(timeouts).
+            the VIP group, by default C(main). With C(essential=false), the VIPs stay where they are if the service fails. With fencing, a
+            service starts only when a lost holder is off, unless it has C(may_run_twice=true). A unit may have a C(check), a health check
+            that counts only where the service runs. C(test) is a command that shows whether the service could start on a standby. C(files)
+            must be equal on all nodes. An agent may have C(timeouts).
           type: raw
           default: []
         node_virtual_router_ids:
@@ -247,7 +253,7 @@ argument_specs:
         default: ""
         version_added: "0.2.0"
       node_tears_down:
-        description: Whether the same run removes the whole cluster. Settings that the inventory omits are then not refused.
+        description: Whether the same run removes the whole cluster. The nodes' stored model then replaces an inventory with mistakes.
         type: bool
         default: false
         version_added: "0.9.0"
@@ -276,6 +282,13 @@ argument_specs:
       - Registers C(node_running) on the cluster's first node, with C(model), or with the reason why there is none in C(problem).
     author: The cloudvip authors
     version_added: "0.3.0"
+    options: *checked
+  installed:
+    short_description: Keep the nodes' health checks, services and hooks if the inventory has a mistake in them
+    description:
+      - Sets C(cloudvip_checks), C(cloudvip_services) or C(cloudvip_notify) to the list that the cluster's first node has, for the rest of the run.
+    author: The cloudvip authors
+    version_added: "0.10.0"
     options: *checked
   neighbours:
     short_description: Refuse addresses that another device has in a plain network
@@ -343,6 +356,7 @@ argument_specs:
   remove:
     short_description: Remove the settings for the kernel and for automatic updates
     description:
-      - Puts back the files that the role has replaced. The kernel keeps its settings until the next boot. Packages and the time service stay.
+      - Puts back the files that the role has replaced. A router stops forwarding, and the kernel keeps its other settings until the next boot.
+      - Packages and the time service stay.
     author: The cloudvip authors
     version_added: "0.2.0"

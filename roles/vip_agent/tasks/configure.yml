@@ -4,7 +4,7 @@
   ansible.builtin.include_tasks: try.yml
   when:
     - not ansible_check_mode
-    - __vip_agent_plan.has_new_checks or __vip_agent_plan.services.have_checks or __vip_agent_plan.has_tests_or_agents
+    - __vip_agent_plan.has_checks or __vip_agent_plan.services.have_checks or __vip_agent_plan.has_tests_or_agents
     - __vip_agent_check_trial.report is not defined or (__vip_agent_plan.checks.user != 'root' and not __vip_agent_check_trial.report.installed)
 
 - name: Configure | Configure the services that run on the holder of their VIP group

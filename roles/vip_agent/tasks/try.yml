@@ -5,7 +5,6 @@
   cloudvip.ha.check_trial:
     stage: before
     model: "{{ vip_agent_model }}"
-    installed: "{{ vip_agent_vnic.health_checks | default({}) }}"
   register: __vip_agent_check_trial
 
 - name: Try | Refuse health checks that fail on a holder or on all standbys

@@ -10,6 +10,7 @@ from pathlib import Path
 
 import pytest
 import yaml
+from ansible_collections.cloudvip.ha.plugins.callback.summary import _shortened
 
 from tests.integration.playbooks.test_inventory import last_lines
 from tests.integration.playing import Inventory, Playbook, play, script
@@ -50,7 +51,7 @@ def change(name: str, **more: object) -> dict[str, object]:
 SITE = yaml.safe_load((ROOT / "playbooks/site.yml").read_text())
 LISTED = [
     "web: new cluster of a, b with the engine pacemaker",
-    "web: VIP 192.0.2.50 added",
+    "web: VIP web added: address 192.0.2.50/24",
     "web: cloud: add the private IP 192.0.2.50",
     "web: a, b: write /etc/both",
     "web: b: restart b.service",
@@ -141,6 +142,16 @@ def test_the_summary_truncates_a_long_list_of_cloud_changes(tmp_path: Path) -> N
 
     assert said.strip().splitlines()[-2:] == ["  cloud: add the route 14 (a)", "  and 8 more changes, listed above"]
     assert [line for line in routes if f"  {line}\n" not in above] == []
+
+
+@pytest.mark.parametrize(("count", "named"), [(11, 11), (12, 10), (40, 10)])
+def test_the_summary_counts_most_of_a_long_list_of_additions_and_names_every_removal(count: int, named: int) -> None:
+    removed = [f"web: network old{number} removed: destination 172.17.{number}.0/24" for number in range(count)]
+    added = [f"web: network new{number} added: destination 172.16.{number}.0/24" for number in range(count)]
+    others = ["web: service db added: unit db", "web: b: restart b.service"]
+    counted = [f"and {count - named} more VIPs and networks added, which -v lists"] if count > named else []
+
+    assert _shortened([*removed, *added, *others]) == [*removed, *added[:named], *counted, *others]
 
 
 def test_a_diff_that_several_hosts_share_is_shown_once(tmp_path: Path) -> None:

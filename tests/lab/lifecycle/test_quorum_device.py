@@ -124,7 +124,7 @@ def test_with_fencing_too_only_the_node_that_has_lost_the_vote_is_switched_off(c
 def test_the_quorum_device_is_removed_and_the_pair_fails_over_without_it(cluster):
     # Its host may be gone from the inventory as well.
     (cluster.inventory / "witness.yml").unlink()
-    del cluster.settings["cloudvip_quorum_device"]
+    cluster.settings["cloudvip_quorum_device"] = ""
     run_without_loss(cluster)
 
     assert set(cluster.run("site.yml").changed.values()) == {0}

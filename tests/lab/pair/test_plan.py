@@ -54,7 +54,10 @@ def test_the_plan_for_a_new_vip_is_short_with_ansibles_default_output_and_ends_w
     last_task = plan.rpartition("\nTASK [")[2]
     planned = json.JSONDecoder().raw_decode(last_task.partition(" => ")[2])[0]["cloudvip_changes"]
     assert planned == run_as_listed(cluster)
-    assert planned[:2] == ["pair: VIP 10.10.1.51 added", "pair: cloud: add the private IP 10.10.1.51"]
+    assert planned[:2] == [
+        "pair: VIP second added: address 10.10.1.51/24",
+        "pair: cloud: add the private IP 10.10.1.51",
+    ]
     assert len(plan.splitlines()) <= 400, plan
 
 
@@ -70,7 +73,7 @@ def test_the_plan_lists_a_removed_service_and_a_line_that_leaves_corosync_conf_a
 
     assert planned == run_as_listed(cluster)
     assert {
-        "pair: service web removed",
+        "pair: service site removed: unit web",
         "pair: n1: update the CIB",
         f"pair: n2: remove 'max_messages: 20' from {COROSYNC}",
         "pair: n2: reload corosync on all members",

@@ -40,7 +40,7 @@ def test_with_iptables_a_port_is_open_only_at_its_vip_and_closes_when_removed_fr
     cluster.heal()
     cluster.wait_until_well()
 
-    del cluster.vips[0]["ports"]
+    cluster.vips[0]["ports"] = []
     with without_loss(cluster):
         cluster.run("playbooks/vips.yml")
     assert fetch("client", VIP) is None

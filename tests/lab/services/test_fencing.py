@@ -16,6 +16,8 @@ from tests.lab.support.last_node import FORCE
 from tests.lab.support.recipe import builds, on
 
 LATE = "/etc/systemd/system/corosync.service.d/late.conf"
+STARTED = "/run/database-started"
+DATABASE = f"[Service]\\nExecStartPre=/usr/bin/touch {STARTED}\\nExecStart=/usr/bin/sleep infinity\\n"
 CRM_MON = "crm_mon --one-shot"
 LEFT = 'crmd="offline" join="down" expected="down"'
 
@@ -113,6 +115,39 @@ def test_a_service_starts_elsewhere_only_when_the_cloud_has_switched_its_node_of
     wait_until(f"the service on {new}", lambda: disk_users(cluster) == [new], 30)
     (off,) = (event["wall"] for event in cluster.events("power") if event["state"] == "STOPPED")
     assert float(cluster.sh(new, f"stat --format=%.3Y {DISK_STATE}")) > off
+
+
+@on(FENCED)
+def test_a_unit_waits_for_the_fencing_like_a_disk_and_is_renamed_without_a_restart(cluster, subtests):
+    old, new = cluster.holder, cluster.standby
+    cluster.everywhere(f"printf '{DATABASE}' >/etc/systemd/system/database.service; systemctl daemon-reload")
+    services = cluster.settings["cloudvip_services"] = [{**DISK, "state": "absent"}, {"name": "db", "unit": "database"}]
+    cluster.run("site.yml")
+
+    with subtests.test("a new name restarts nothing"):
+        started = cluster.sh(old, f"stat --format=%y {STARTED}")
+        services[1]["name"] = "orders"
+        cluster.run("site.yml")
+        assert cluster.sh(old, f"stat --format=%y {STARTED}") == started
+
+    with subtests.test("the standby starts the unit only when the frozen holder is off"):
+        cluster.fault("slow_power", delay_s=SLOW_POWER_OFF)
+        cluster.control.nemesis("freeze", old)
+        wait_until(f"{old} off", cluster.powered_off, 120)
+        cluster.control.clear_faults()
+        wait_until(f"the service on {new}", lambda: cluster.succeeds(new, f"test -e {STARTED}"), 30)
+        (off,) = (event["wall"] for event in cluster.events("power") if event["state"] == "STOPPED")
+        assert float(cluster.sh(new, f"stat --format=%.3Y {STARTED}")) > off
+
+
+@on(FENCED)
+def test_a_tag_that_ends_the_permission_to_fence_fails_the_run_and_its_remedy_restores_fencing(cluster):
+    narrowed = cluster.play("site.yml", *extra(cloudvip_fencing_tag="operations.cluster=pair"))
+
+    assert narrowed.returncode == 2
+    assert "write cloudvip_fencing_scope: compartment" in narrowed.failure
+    restored = cluster.run("site.yml", *extra(cloudvip_fencing_tag="", cloudvip_fencing_scope="compartment"))
+    assert "All is well" in restored.output
 
 
 @on(FENCED)

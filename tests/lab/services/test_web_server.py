@@ -114,7 +114,7 @@ def test_vips_can_be_served_by_hand_with_the_cluster_stopped_and_then_handed_bac
 def test_a_service_goes_only_with_state_absent_and_without_a_lost_packet(cluster, traffic):
     (service,), process = cluster.settings.pop("cloudvip_services"), pid(cluster, cluster.holder)
     refused = cluster.play("playbooks/vips.yml")
-    assert "cloudvip_services lacks web" in refused.output, refused.failure
+    assert "service site removed: unit web" in refused.output, refused.failure
     assert (set(refused.changed.values()), pid(cluster, cluster.holder)) == ({0}, process)
 
     del cluster.settings["cloudvip_notify"]

@@ -11,6 +11,7 @@ from cloudvip.base.findings import PLAYBOOK, defect
 from cloudvip.base.link_loss import LinkLoss
 from cloudvip.base.process import ProcessError
 from cloudvip.core.mover import Mover
+from cloudvip.core.services import agent_names
 from cloudvip.engines.engine import Engine, EngineStatus, Obstacle, QuorumStatus, disabled_by_hand, stopped_units
 from cloudvip.engines.exchange import HealthExchange
 from cloudvip.engines.pacemaker.exchange import AttributeHealthExchange, withdraw
@@ -110,13 +111,14 @@ class PacemakerEngine(Engine):
             findings.append(defect("CIB", "lacks " + ", ".join(lacking), PLAYBOOK))
         if is_fencing:
             findings += crm_mon.fencing_findings(status)
+        names = agent_names(config.file)
         return EngineStatus(
             self.name,
             tuple(found),
             findings=tuple(findings),
             unreachable=tuple(node.get("name", "") for node in status.findall("nodes/node[@online='false']")),
             firewall_remedy=firewall_remedy(config, "corosync (UDP 5405)"),
-            agents=tuple(crm_mon.agents(status)),
+            agents=tuple(each._replace(name=names.get(each.name, each.name)) for each in crm_mon.agents(status)),
         )
 
     def manual_move_warning(self, group: str, consequence: str) -> str:

@@ -53,7 +53,7 @@ def excess(settings: Settings, inputs: VariableLookup) -> list[str]:
         return []
     where = "the whole tenancy, as it is in the root compartment" if scope == "tenancy" else "its compartment"
     return [
-        f"cloudvip_fencing = 'oci': every user of a node could stop every instance in {where}: expected a limit, or "
-        "your consent. Give the nodes a defined tag, and write cloudvip_fencing_tag: NAMESPACE.KEY=VALUE. Or, if the "
-        f"{scope} is the cluster's alone or you accept this, write cloudvip_fencing_scope: {scope}"
+        f"cloudvip_fencing = 'oci': every user of a node could stop every instance in {where}: expected your "
+        "consent. Give the nodes a compartment of their own, and write cloudvip_fencing_scope: compartment. Or, if "
+        f"you accept that permission, leave them where they are, and write cloudvip_fencing_scope: {scope}"
     ]

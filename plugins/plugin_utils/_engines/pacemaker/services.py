@@ -42,10 +42,10 @@ def plan(
     so a change of the VIPs restarts no service. The others are single resources, because a failure moves a whole group.
 
     :param timeouts: unit -> seconds that its start and its stop may take
-    :param is_fencing: whether the cluster uses fencing. A VIP group with an OCF agent then waits for the fencing, and
-        so do its VIPs, because they stop after their services.
+    :param is_fencing: whether the cluster uses fencing. The services of a VIP group then wait for the fencing, unless
+        all of them may run twice. So do its VIPs, because they stop after their services.
     """
-    guarded = {service["group"] for service in services if service["agent"]}
+    guarded = {service["group"] for service in services if not service.get("may_run_twice")}
     groups: dict[str, list[str]] = {}
     followers: dict[str, str] = {}
     for service in services:
@@ -99,11 +99,16 @@ def _orders(services: Sequence[Mapping[str, Any]]) -> Iterator[dict[str, str]]:
         earlier = [each for each in services[:index] if each["group"] == service["group"] and not service["essential"]]
         essential = [each for each in earlier if each["essential"]]
         for first in (*essential[-1:], *(each for each in earlier if each["agent"] and not each["essential"])):
-            yield {"id": f"{_id(service)}.after.{first['name']}", "first": _id(first), "then": _id(service)}
+            yield {"id": f"{_id(service)}.after.{resource_name(first)}", "first": _id(first), "then": _id(service)}
+
+
+def resource_name(service: Mapping[str, Any]) -> str:
+    """Return the name in a service's resource ID, which is its first name: Pacemaker restarts a renamed resource."""
+    return str(service.get("resource", service["name"]))
 
 
 def _id(service: Mapping[str, Any]) -> str:
-    return f"{PREFIX}service.{service['name']}"
+    return f"{PREFIX}service.{resource_name(service)}"
 
 
 def _requires(is_guarded: bool) -> dict[str, str]:

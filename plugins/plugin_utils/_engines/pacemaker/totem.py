@@ -83,6 +83,17 @@ def _check_timers(numbers: Mapping[str, int], token: int, consensus: int, proble
             problems.add(f"{VARIABLE}.{name}", numbers[name], f"less than {what}, {limit}")
 
 
+def ignored(options: Iterable[str], unknown: Mapping[str, Iterable[str]]) -> list[str]:
+    """Return an error for each option that a node's corosync would ignore. `unknown` has those options by node."""
+    lacking = {name: [node for node, names in unknown.items() if name in names] for name in options}
+    return [
+        f"{VARIABLE}.{name}: expected no such option, because the corosync of {' and '.join(nodes)} is too old for it "
+        "and would ignore it. Remove the option, or update corosync"
+        for name, nodes in lacking.items()
+        if nodes
+    ]
+
+
 def needing_restart(options: Mapping[str, str], running: Iterable[str]) -> list[str]:
     """Describe each change of an option that a running corosync cannot apply.
 

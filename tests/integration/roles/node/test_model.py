@@ -7,9 +7,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.site import agent_fingerprint
 
 from tests.integration.playing import Played, play
+from tests.unit.plugins.models import installed, vip_model
 
 pytestmark = pytest.mark.ansible
 SUBNETS = {"a": "192.0.2.0/28", "A": "192.0.2.0/28", "b": "192.0.2.0/28", "c": "192.0.2.16/28"}
@@ -49,6 +49,15 @@ def cluster(
             "cloudvip_virtual_router_ids": ids,
         },
     }
+
+
+def apply(group: dict[str, Any], **settings: Any) -> None:
+    """Give a cluster's nodes the facts that they have after a run with these settings."""
+    facts, variables = {node: host["test_vnic"] for node, host in group["hosts"].items()}, group["vars"]
+    settings |= {"cluster": variables["cloudvip_cluster"], "engine": variables["cloudvip_engine"]}
+    model = vip_model(variables["cloudvip_vips"], nodes=list(facts), vnics=facts, **settings)
+    for node, fact in facts.items():
+        fact |= installed(model, node)
 
 
 def play_role(
@@ -121,16 +130,14 @@ def test_a_vip_in_a_nodes_network_configuration_is_refused(
 @pytest.mark.parametrize("written", [{}, {"cloudvip_engine": "pacemaker"}])
 def test_the_default_engine_replaces_another_one_only_if_it_is_written(tmp_path: Path, written: dict[str, str]) -> None:
     web = cluster("a", "keepalived", 1, {})
-    addresses = {node: host["test_vnic"]["vnics"][0]["private_ip"] for node, host in web["hosts"].items()}
-    for host in web["hosts"].values():
-        host["test_vnic"] |= {"vips": ["192.0.2.6"], "site": {"engine": "keepalived", "addresses": addresses}}
+    apply(web)
     del web["vars"]["cloudvip_engine"]
     web["vars"] |= written
 
     played = play_role(tmp_path, web, entries=("fit",))
 
     assert played.good is bool(written), played.output
-    assert ("Restore cloudvip_engine: keepalived" in played.output) is not bool(written)
+    assert ("cloudvip_engine keepalived → pacemaker (cloudvip_engine is not set)" in played.output) is not bool(written)
 
 
 def test_two_clusters_with_the_same_vip_and_empty_instance_ids_are_no_conflict(tmp_path: Path) -> None:
@@ -173,21 +180,15 @@ def test_a_conflict_between_two_clusters_of_an_inventory_is_reported_once_and_st
 
 def test_a_run_that_changes_only_vips_is_refused_if_another_cluster_setting_has_changed(tmp_path: Path) -> None:
     web = cluster("a", "pacemaker", 1, {})
-    site = {"cluster": "a", "cloud": "oci", "engine": "pacemaker", "profile": "fast", "fencing": "none"}
-    site |= {"router": False, "linger": True, "give_way": True, "sync_connections": False, "forwarding": "routed"}
-    addresses = {name: node["test_vnic"]["vnics"][0]["private_ip"] for name, node in web["hosts"].items()}
-    for node in web["hosts"].values():
-        node["test_vnic"] |= {
-            "site": {**site, "program": agent_fingerprint(), "addresses": addresses, "interfaces": ["ens3"]}
-        }
+    apply(web, profile="fast")
+    web["vars"]["cloudvip_profile"] = "balanced"
 
     refused = play_role(tmp_path, web, entries=("fit", "only_vips"))
     web["vars"]["cloudvip_profile"] = "fast"
     allowed = play_role(tmp_path, web, entries=("fit", "only_vips"))
 
     assert not refused.good
-    for node in ("a1", "a2"):
-        assert f"\n- cloudvip_profile = 'balanced': on {node}, the cluster runs with 'fast'\n" in refused.output
+    assert "\n- cloudvip_profile fast → balanced\n" in refused.output
     assert allowed.good, allowed.output
 
 

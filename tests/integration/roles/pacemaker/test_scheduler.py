@@ -40,13 +40,14 @@ def cib_of(states, running, services=(), preferred=None, last_choice=""):
       have-quorum="{int(states.count("member") > 1)}"><configuration><crm_config/><nodes>{nodes}</nodes><resources/>
       <constraints/></configuration><status/></cib>"""
     cib = _cib.apply(fromstring(empty), _cib.CibRequest.from_params(options))
+    resources = [each for each in cib.iterfind(".//primitive") if each.get("class") != "stonith"]
     for node, name in zip(NODES, states, strict=True):
         state = SubElement(cib.find("status"), "node_state", id=node, uname=node, **STATES[name])
         pairs = SubElement(SubElement(state, "transient_attributes", id=node), "instance_attributes", id=f"at-{node}")
         if node == last_choice:
             SubElement(pairs, "nvpair", id="last", name="cloudvip-unhealthy-main", value="1")
         history = SubElement(SubElement(state, "lrm", id=node), "lrm_resources")
-        for each in cib.iterfind(".//primitive[@class='ocf']") if node in running else ():
+        for each in resources if node in running else ():
             SubElement(SubElement(history, "lrm_resource", each.attrib), "lrm_rsc_op", STARTED, id=each.get("id"))
     return tostring(cib)
 
@@ -64,6 +65,26 @@ def test_a_lost_node_may_run_the_disk_unless_it_is_off_or_another_node_runs_it(s
     status = run_tool(["crm_mon", "--one-shot", "--output-as=xml"], cib_of(states, running, [DISK]))
 
     assert unfenced(status.decode()) == found
+
+
+@pytest.mark.parametrize("may_run_twice", [False, True])
+def test_a_unit_starts_only_after_the_lost_holder_is_fenced_unless_it_may_run_twice(tmp_path, may_run_twice):
+    unit = {**DISK, "unit": "db", "agent": None, "may_run_twice": may_run_twice}
+    cib = cib_of(("member", "member", "lost"), ["n3"], [unit])
+
+    run_tool(["crm_simulate", "--live-check", f"--save-graph={tmp_path}/graph"], cib)
+
+    assert ("stonith" in awaited(tmp_path / "graph", f"{DATA}_start_0")) != may_run_twice
+
+
+def awaited(graph, key):
+    """Return the operations of a transition graph that an action waits for, directly or not."""
+    steps = {each.find("action_set/*").get("id"): each for each in fromstring(graph.read_text())}
+    (first,) = (name for name, step in steps.items() if step.find("action_set/*").get("operation_key") == key)
+    found = [first]
+    for name in found:
+        found += {each.get("id") for each in steps[name].iterfind("inputs/trigger/*")} - {*found}
+    return {steps[name].find("action_set/*").get("operation") for name in found}
 
 
 def holder(cib):

@@ -50,4 +50,4 @@ def test_a_script_and_secrets_with_template_syntax_arrive_unchanged_for_root_onl
 
     configure("none")
 
-    assert list(modes(folder)) == ["cloudvip", "config.json"]
+    assert set(modes(folder)) == {"cloudvip", "config.json", "model.json"}

@@ -5,7 +5,7 @@ import json
 import stat
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils._host import health_checks, read_config
+from ansible_collections.cloudvip.ha.plugins.module_utils._host import read_config
 from ansible_collections.cloudvip.ha.plugins.module_utils._record.store import Record
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.sealing import sealed_model
 from cloudvip.core.checks import load
@@ -21,10 +21,11 @@ VNIC = {
     "network_managers": [],
 }
 CHECKS = [tcp("db", 5432), process("lb", "haproxy")]
+# A trial would run the checks on this machine.
+NO_TRIAL = ("try",)
 
 
 def configure(nodes, vnic=VNIC, **model):
-    vnic = {**vnic, "health_checks": {"user": "root", "checks": CHECKS}}
     inputs = {"vip_agent_model": MODEL | model, "vip_agent_vnic": vnic}
     credential = {"id": "a", "secret": "hush", "ca": "-----BEGIN\nCERTIFICATE\n"}
     good, changes, output = nodes.play(
@@ -40,32 +41,34 @@ def modes(folder):
 
 
 def test_checks_json_is_world_readable_and_is_deleted_with_the_last_check(tmp_path):
-    nodes, folder = Nodes(tmp_path, ("vr1",)), tmp_path / "vr1/etc/cloudvip"
+    nodes, folder = Nodes(tmp_path, ("vr1",), skipped=NO_TRIAL), tmp_path / "vr1/etc/cloudvip"
 
     # One task writes the files, and one starts the health service.
     assert configure(nodes, checks=CHECKS) == 2
-    assert modes(folder) == {"cloudvip": "0o755", "config.json": "0o640", "checks.json": "0o644"}
+    assert modes(folder) == {"cloudvip": "0o755", "config.json": "0o640", "checks.json": "0o644", "model.json": "0o600"}
     assert [check.name for check in load(str(folder / "checks.json"))] == ["db", "lb"]
     # The node refuses an empty string, into which ansible-core before 2.19 turns a template whose value is null.
     assert json.loads((folder / "config.json").read_text())["oci"]["ca_bundle"] is None
     assert configure(nodes, checks=CHECKS) == 0
 
     assert configure(nodes) == 1
-    assert list(modes(folder)) == ["cloudvip", "config.json"]
+    assert set(modes(folder)) == {"cloudvip", "config.json", "model.json"}
 
 
 def test_a_password_in_a_check_that_an_earlier_version_left_world_readable_is_hidden(tmp_path):
-    nodes, file = Nodes(tmp_path, ("vr1",)), tmp_path / "vr1/etc/cloudvip/checks.json"
+    nodes, file = Nodes(tmp_path, ("vr1",), skipped=NO_TRIAL), tmp_path / "vr1/etc/cloudvip/checks.json"
     checks = [script("db", "/usr/bin/mysqladmin -phush ping")]
     file.parent.mkdir()
     file.write_text(json.dumps({"user": "root", "checks": checks}))
-    vnic = {**VNIC, "health_checks": health_checks(str(file))}
+    file.with_name("config.json").write_text('{"site": {}}')
+    vnic = {**VNIC, "applied_model": read_config(str(file.with_name("config.json"))).applied_model}
+    assert "mysqladmin" in vnic["applied_model"]
     inputs = {"vip_agent_model": sealed_model(MODEL | {"checks": checks}), "vip_agent_vnic": vnic}
 
     good, _, output = nodes.play("vip_agent", "plan", "configure", **inputs, cloudvip_checks=checks)
 
     assert good, output
-    assert "hush" not in str(vnic) + output
+    assert "hush" not in str(vnic) + output + file.with_name("model.json").read_text()
     assert (modes(file.parent)["checks.json"], json.loads(file.read_text())["checks"]) == ("0o640", checks)
 
 
@@ -80,7 +83,7 @@ def test_the_fencing_credential_is_readable_only_by_root_and_deleted_without_fen
 
     configure(nodes, cloud="openstack", fencing="none")
 
-    assert list(modes(folder)) == ["cloudvip", "config.json"]
+    assert set(modes(folder)) == {"cloudvip", "config.json", "model.json"}
 
 
 def test_the_metrics_file_is_deleted_when_its_directory_is_changed_or_its_variable_removed(tmp_path, monkeypatch):

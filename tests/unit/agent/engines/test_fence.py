@@ -465,16 +465,18 @@ def test_parameters_can_be_given_as_command_line_options(agent: Agent) -> None:
     assert agent.run("ignored", "-o", "status", f"--plug={VICTIM}") == (0, "Status: ON\n", "")
 
 
-def test_a_policy_with_a_tag_condition_allows_stopping_only_tagged_instances(lab: Running, tmp_path: Path) -> None:
+def test_a_policy_with_a_tag_condition_does_not_allow_stopping_even_a_tagged_instance(
+    lab: Running, tmp_path: Path
+) -> None:
     lab.call(lab.cloud.tag_instance, "vr2", {"operations": {"cluster": "web"}})
     allow(lab)
     texts = statements(group_id(lab), COMPARTMENT_ID, {"fence"}, tag="operations.cluster=web")
     lab.call(lab.cloud.iam.create_policy, COMPARTMENT_ID, "fence", "fence", texts)
     agent = Agent(lab, tmp_path)
 
-    assert agent.run("off")[0] == 0
+    assert agent.run("off")[0] == 1
     assert agent.run("off", nodename="vr3", plug=ocid("instance", "vr3"))[0] == 1
-    assert agent.clock.actions == [("vr2", "STOP")]
+    assert agent.clock.actions == []
 
 
 def group_id(lab: Running) -> str:

@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The function that runs a command of the agent for a task."""
 
+import subprocess
+
 import pytest
 
 from tests.unit.plugins.action.acting import action
@@ -26,3 +28,18 @@ def test_check_mode_runs_nothing(monkeypatch):
     vars(task)["_task"].check_mode = True
 
     assert (task.act(step="command", argv=["cloudvip", "adopt"]), task.calls) == ({}, [])
+
+
+@pytest.mark.parametrize("is_pipelining", [True, False])
+def test_a_raw_command_first_reads_the_input_that_it_is_sent(monkeypatch, is_pipelining):
+    def execute(line, in_data=b""):
+        assert bool(in_data) == line.startswith("read -r line;") == is_pipelining
+        done = subprocess.run(["sh", "-c", line], input=in_data + b"rest", capture_output=True, check=False)
+        return {"rc": done.returncode, "stdout": done.stdout.decode(), "stderr": done.stderr.decode()}
+
+    task = action(monkeypatch, None)
+    vars(task).update(_pipes=lambda: is_pipelining, _compute_environment_string=str, _low_level_execute_command=execute)
+
+    result = task.raw_command(["cat"])
+
+    assert (result["rc"], result["stdout"]) == (0, "rest")

@@ -114,7 +114,7 @@ def test_the_gathered_fact_has_all_fields_of_the_instance_and_its_vnics(service:
         "realm_domain": "oraclecloud.com",
         "availability_domain": "AD-1",
         "network_managers": ["systemd-networkd"],
-        "health_checks": {},
+        "applied_model": "",
         "vips": [],
         "site": {},
         "vnics": [
@@ -320,7 +320,8 @@ def test_the_routing_tables_of_interfaces_are_read_from_the_agents_configuration
 def test_the_vips_of_all_vip_groups_are_read_from_the_nodes_config_json(tmp_path: Path) -> None:
     file = tmp_path / "config.json"
     vips = {"main": "192.0.2.50", "other": "2001:db8::50"}
-    file.write_text(json.dumps({"groups": {g: {"vips": [{"mac": MAC, "address": a}]} for g, a in vips.items()}}))
+    groups = {g: {"vips": [{"name": g, "mac": MAC, "address": a, "prefix": 24}]} for g, a in vips.items()}
+    file.write_text(json.dumps({"groups": groups}))
 
     assert _host.read_config(str(file)).vips == ["192.0.2.50", "2001:db8::50"]
 
@@ -449,13 +450,17 @@ def test_only_active_network_managers_are_listed_and_queried(
     assert host.rules == {"192.0.2.11": 7004}
 
 
-def test_the_installed_health_checks_are_read_and_a_missing_or_broken_file_means_none(tmp_path: Path) -> None:
-    file = tmp_path / "checks.json"
-    assert _host.health_checks(str(file)) == {}
+@pytest.mark.parametrize(
+    ("text", "expected"), [('{"checks": [{"name": "web"}]}', [{"name": "web"}]), ("[]", []), ("{", []), (None, [])]
+)
+def test_without_model_json_the_installed_health_checks_are_read_and_a_missing_or_broken_file_means_none(
+    tmp_path: Path, text: str | None, expected: list[object]
+) -> None:
+    (tmp_path / "config.json").write_text('{"site": {}}')
+    if text:
+        (tmp_path / "checks.json").write_text(text)
 
-    for text, expected in (('{"checks": [{"name": "web"}]}', {"checks": [{"name": "web"}]}), ("[]", {}), ("{", {})):
-        file.write_text(text)
-        assert _host.health_checks(str(file)) == expected
+    assert json.loads(_host.read_config(str(tmp_path / "config.json")).applied_model)["checks"] == expected
 
 
 @pytest.mark.parametrize(

@@ -68,7 +68,7 @@ HOOKS: list[object] = [
     [{"command": f"curl {HOOK}"}],
     [{"command": f"KEY={MARK} /usr/local/bin/page"}],
     [{"command": f"{COMMAND} '"}],
-    [{"command": COMMAND.split()}],
+    [{"command": [*COMMAND.split(), {}]}],
 ]
 CHECKS: list[object] = [
     LOGIN,
@@ -80,7 +80,7 @@ CHECKS: list[object] = [
     [{"name": "a", "type": "http", "ulr": LOGIN}],
     [{"name": "a", "type": "http", "url": "http://127.0.0.1/", "pword": MARK}],
     [{"name": "a", "type": "script", "command": f"mysqladmin -p{MARK} ping"}],
-    [{"name": "a", "type": "script", "command": COMMAND.split()}],
+    [{"name": "a", "type": "script", "command": [*COMMAND.split(), {}]}],
     [{"name": "a", "type": "script", "cmd": COMMAND}],
 ]
 SERVICES: list[object] = [

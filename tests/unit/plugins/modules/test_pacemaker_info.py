@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.cloudvip.ha.plugins.module_utils._totem import OPTIONS
 from ansible_collections.cloudvip.ha.plugins.modules import pacemaker_info
 
 from tests.unit.plugins.modules.conftest import Run
@@ -132,3 +133,16 @@ def test_systemctl_output_without_an_active_state_is_an_error(node: Path, run: R
     (node / "state").write_text("UnitFileState=enabled\n")
 
     assert "expected ActiveState and UnitFileState" in run(pacemaker_info.main, corosync=str(node))["msg"]
+
+
+def test_a_totem_option_is_unknown_if_corosyncs_program_lacks_its_key(node: Path, run: Run) -> None:
+    def unknown() -> list[str]:
+        return run(pacemaker_info.main, corosync=str(node / "none"), cib=str(node / "none"))["unknown_options"]
+
+    assert unknown() == []
+    (node / "corosync").write_text("#!/bin/sh\n# A wrapper shows nothing.\n")
+    assert unknown() == []
+
+    (node / "corosync").write_text("".join(f"totem.{name}\0" for name in ("token", *OPTIONS) if name != "ip_dscp"))
+
+    assert unknown() == ["ip_dscp"]

@@ -13,7 +13,7 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.networks import
 
 from tests.unit.plugins.properties.inventories import SUBNETS, Nodes
 
-SEEDS = [*range(24), *(pytest.param(seed, marks=pytest.mark.soak) for seed in range(24, 1000))]
+SEEDS = [*range(12), *(pytest.param(seed, marks=pytest.mark.soak) for seed in range(12, 1000))]
 # The lists that lose an entry with its line.
 FREE_LISTS = ("networks", "ports", "routes", "cloudvip_checks", "cloudvip_notify")
 

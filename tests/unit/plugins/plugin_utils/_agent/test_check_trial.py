@@ -16,7 +16,6 @@ import pytest
 import yaml
 from ansible_collections.cloudvip.ha.plugins.module_utils._sealed import sealed
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.check_trial import (
-    new_checks,
     packed_code,
     request,
     review_before_run,
@@ -94,12 +93,6 @@ def test_a_cluster_health_check_that_needs_a_managed_service_is_refused_and_a_se
 )
 def test_checks_that_do_not_depend_on_a_managed_service_are_accepted(services, nodes, all_nodes) -> None:
     assert review_before_run(model(*services), reports(*nodes, **all_nodes)).refusals == []
-
-
-def test_a_health_check_counts_as_new_if_its_definition_or_its_unix_user_has_changed() -> None:
-    assert new_checks(model(), {"checks": [PAGE]}) == []
-    assert new_checks(model(), {"checks": [{**PAGE, "status": 204}]}) == ["page"]
-    assert new_checks({**model(), "engine": "keepalived"}, {"user": "root", "checks": [PAGE]}) == ["page"]
 
 
 def test_a_refusal_does_not_show_the_query_of_a_url() -> None:
@@ -216,7 +209,7 @@ def test_a_new_cluster_is_refused_if_its_check_needs_the_vip_first_and_accepted_
 
 
 def test_a_failing_killall_is_pointed_to_the_type_process():
-    wanted = model(checks=(script("page", sealed("/usr/bin/killall -0 haproxy")),))
+    wanted = model(checks=(script("page", sealed("/usr/bin/killall -0 haproxy", "check-page")),))
 
     (refusal,) = review_before_run(wanted, reports(SICK, SICK)).refusals
 
@@ -261,12 +254,6 @@ def test_two_checks_may_leave_no_node_that_passes_both_only_if_their_groups_diff
     found = reports(SICK, {"failing": {"disk": "status 1"}}, new_checks=["page", "disk"])
 
     assert len(review_before_run(wanted, found).refusals) == refusals
-
-
-def test_limiting_a_check_to_a_group_needs_no_trial_but_widening_it_does():
-    assert new_checks(grouped(PAGE_OF_API), {"checks": [PAGE]}) == []
-    assert new_checks(grouped(PAGE), {"checks": [PAGE_OF_API]}) == ["page"]
-    assert new_checks(grouped(PAGE_OF_API), {"checks": [{**PAGE, "group": "mail"}]}) == ["page"]
 
 
 def test_the_suggested_service_check_names_a_service_of_the_checks_group():

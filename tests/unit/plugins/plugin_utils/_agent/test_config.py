@@ -14,10 +14,15 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.config import (
     agent_config,
     vip_revisions,
 )
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.site import site_changes
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.site import agent_fingerprint
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._run.changes import site_changes
 from cloudvip.base import interfaces as on_node
+from cloudvip.base.config import Reader
 from cloudvip.core.config_file import parse
+from cloudvip.core.services import agent_names
+
+from tests.unit.plugins.models import installed
 
 NODES = ("vr1", "vr2")
 VIPS = {"transit": ("172.20.136.140", "ens3"), "pod1": ("10.0.0.4", "ens5")}
@@ -311,56 +316,57 @@ CLUSTER = {
     "profile": "fast",
     "fencing": "none",
     "addresses": {"vr1": "10.0.0.5", "vr2": "10.0.0.6"},
-    "checks": [{"name": "ssh"}],
+    "checks": [{"name": "ssh", "type": "tcp", "port": 22}],
 }
 
 
 def configured(model: dict[str, Any]) -> dict[str, dict[str, Any]]:
     """The facts of the nodes after the site playbook has given them this model."""
-    facts = [agent_config(model, node, [], PRIVATE_IPS)["site"] for node in NODES]
-    return {
-        node: {"site": json.loads(json.dumps(site)), "health_checks": {"checks": model["checks"]}}
-        for node, site in zip(NODES, facts, strict=True)
-    }
+    return {node: installed(model, node) for node in NODES}
+
+
+def refused(model: dict[str, Any], nodes: dict[str, dict[str, Any]]) -> list[str]:
+    return site_changes(model, nodes, agent_fingerprint())
 
 
 def test_adding_or_removing_vips_does_not_need_the_site_playbook() -> None:
     fewer = copy.deepcopy(CLUSTER)
     del fewer["groups"][0]["vips"][0]
 
-    assert site_changes(CLUSTER, configured(fewer)) == site_changes(fewer, configured(CLUSTER)) == []
+    assert refused(CLUSTER, configured(fewer)) == refused(fewer, configured(CLUSTER)) == []
     assert vip_interfaces(fewer, "vr1") == ["ens5"]
 
 
 @pytest.mark.parametrize(
     ("setting", "said"),
     [
-        ({"engine": "keepalived"}, "cloudvip_engine = 'keepalived': on vr1, the cluster runs with 'pacemaker'"),
-        ({"profile": "tolerant"}, "cloudvip_profile = 'tolerant': on vr1, the cluster runs with 'fast'"),
-        ({"checks": []}, "cloudvip_checks differs from the checks of vr1"),
+        ({"engine": "keepalived"}, "cloudvip_engine pacemaker → keepalived"),
+        ({"profile": "tolerant"}, "cloudvip_profile fast → tolerant"),
+        ({"checks": []}, "health check ssh removed: type tcp; port 22"),
+        ({"addresses": {"vr1": "10.0.0.5", "vr2": "10.0.0.9"}}, "node vr2: address 10.0.0.6 → 10.0.0.9"),
         (
-            {"addresses": {"vr1": "10.0.0.5", "vr2": "10.0.0.9"}},
-            "the nodes are vr1 (10.0.0.5), vr2 (10.0.0.9), and vr1 knows vr1 (10.0.0.5), vr2 (10.0.0.6)",
+            {"nodes": ["vr1"], "addresses": {"vr1": "10.0.0.5"}},
+            "the nodes are vr1, and vr1 knows vr1, vr2",
         ),
     ],
 )
 def test_a_changed_engine_profile_check_or_node_address_needs_the_site_playbook(
     setting: dict[str, Any], said: str
 ) -> None:
-    assert said in site_changes({**CLUSTER, **setting}, configured(CLUSTER))
+    assert said in refused({**CLUSTER, **setting}, configured(CLUSTER))
 
 
 def test_a_node_with_another_version_of_the_cloudvip_agent_needs_a_run_of_site_yml() -> None:
     nodes = configured(CLUSTER)
     nodes["vr2"]["site"]["program"] = "0123456789abcdef"
 
-    assert site_changes(CLUSTER, nodes) == ["vr2 has the program of another version of this playbook"]
+    assert refused(CLUSTER, nodes) == ["vr2 has the program of another version of this playbook"]
 
 
 def test_a_new_node_needs_the_site_playbook() -> None:
     nodes = {**configured(CLUSTER), "vr2": {"site": {}}}
 
-    assert site_changes(CLUSTER, nodes) == ["vr2 is new, or has not stored its settings"]
+    assert refused(CLUSTER, nodes) == ["vr2 is new, or has not stored its settings"]
 
 
 def test_an_openstack_node_gets_the_server_ids_that_it_needs_for_fencing() -> None:
@@ -404,3 +410,13 @@ def test_a_router_replies_to_its_vip_subnets_through_the_main_routing_table():
 
     assert router["via_main_table"] == ["10.0.0.0/28", "10.0.0.32/28"]
     assert "via_main_table" not in server
+
+
+def test_a_node_finds_a_renamed_ocf_service_by_the_name_of_its_resource() -> None:
+    service = {"unit": None, "agent": "ocf:heartbeat:Dummy", "options": {}, "group": "main", "essential": True}
+    services = [{**service, "name": "disk", "resource": "data"}, {**service, "name": "mail"}]
+
+    config = agent_config({**MODEL, "services": services}, "vr1", VNICS, PRIVATE_IPS)
+
+    assert agent_names(Reader(config, "config.json")) == {"data": "disk", "mail": "mail"}
+    assert agent_names(Reader({}, "config.json")) == {}

@@ -124,6 +124,4 @@ def test_changing_a_resource_agents_timeouts_keeps_the_config_generation_number(
 
     after = run({**MODEL, "services": [{**disk, "timeouts": {"stop": 600}}]}, before)
 
-    # Only the digest for the run's summary differs.
-    del after["site"]["services"][0]["timeouts"]
     assert after == before

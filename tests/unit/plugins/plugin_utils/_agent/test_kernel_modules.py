@@ -12,7 +12,7 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._run.refusals import _
 
 UEK = "5.15.0-300.163.18.el9uek.aarch64"
 MODPROBE = """case $2 in
-nft_nat) exit 1 ;;
+nft_nat | nft_objref) exit 1 ;;
 nf_conntrack_netlink) echo 'install /bin/false ' ;;
 nft_ct) echo 'install /sbin/modprobe --ignore-install nf_conntrack'; echo 'insmod nft_ct.ko' ;;
 *) echo "builtin $2" ;;
@@ -21,7 +21,7 @@ esac"""
 
 @pytest.fixture
 def ask(tmp_path, monkeypatch):
-    """A function that runs the preflight on a node that lacks nft_nat and has disabled nf_conntrack_netlink."""
+    """Runs the preflight on a node that lacks nft_nat and nft_objref, and has disabled nf_conntrack_netlink."""
     (tmp_path / "lib/modules" / UEK).mkdir(parents=True)
     for name, script in (("uname", f"echo {UEK}"), ("modprobe", MODPROBE)):
         (tmp_path / name).write_text(f"#!/bin/sh\n{script}\n")
@@ -32,8 +32,11 @@ def ask(tmp_path, monkeypatch):
         environment = {"PATH": f"{tmp_path}:/usr/bin:/bin"}
         return {"stdout": subprocess.run(argv, env=environment, capture_output=True, text=True, check=True).stdout}
 
-    def preflight(snat=False, synced_group=""):
-        routing = {"subnets": [{"snat": snat, "isolated": True, "networks": ""}], "synced_group": synced_group}
+    def preflight(snat=False, synced_group="", networks=""):
+        routing = {
+            "subnets": [{"vip": "10.0.0.50", "snat": snat, "isolated": True, "networks": networks}],
+            "synced_group": synced_group,
+        }
         _kernel(SimpleNamespace(node="vr1", command=command), {"routing": routing})
 
     return preflight
@@ -60,3 +63,16 @@ def test_a_container_without_a_modules_directory_is_not_refused(ask, tmp_path):
     (tmp_path / "lib/modules" / UEK).rmdir()
 
     ask(snat=True)
+
+
+def test_networks_need_nft_objref_only_where_the_kernel_has_it_as_a_module(ask, tmp_path):
+    order = tmp_path / "lib/modules" / UEK / "modules.order"
+    networks = '[{"name": "one", "destination": "172.16.1.0/24"}]'
+    order.write_text("kernel/net/netfilter/nf_tables.ko\n")
+    ask(networks=networks)
+
+    order.write_text("kernel/net/netfilter/nf_tables.ko\nkernel/net/netfilter/nft_objref.ko\n")
+
+    ask()
+    with pytest.raises(RefusalError, match="vr1 cannot load nft_objref"):
+        ask(networks=networks)

@@ -28,7 +28,6 @@ def test_an_absent_service_needs_neither_its_group_nor_fencing_and_may_pass_its_
     [
         ([WEB, WEB | ABSENT], "one entry for nginx"),
         ([WEB | {"state": "stopped"}], "present or absent"),
-        ([WEB | {"state": None}], "state is empty"),
     ],
 )
 def test_an_unclear_state_is_refused(services, expected):

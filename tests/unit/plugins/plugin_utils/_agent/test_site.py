@@ -1,15 +1,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """vips.yml refuses exactly those changes of settings that need site.yml."""
 
-import json
-
 import pytest
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.site import site, site_changes
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.site import agent_fingerprint, former_names, site
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.settings import TABLE, Settings
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._model import build
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.vips import POD_KEYS
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._run.changes import site_changes
 
 from tests.unit.interpreter import ROOT
+from tests.unit.plugins.models import installed
 from tests.unit.plugins.plugin_utils._model.test_routing import CUSTOMER, TRANSIT, vnics
 
 NODES = ["n0", "n1"]
@@ -80,13 +80,16 @@ def model(vips=VIPS, cluster="routers", instance="first", **settings):
 
 def configured(applied):
     """Return the nodes' facts after a run with this model."""
-    checks = {"checks": applied["checks"]}
-    return {node: {"site": json.loads(json.dumps(site(applied, node))), "health_checks": checks} for node in NODES}
+    return {node: installed(applied, node) for node in NODES}
+
+
+def refused(wanted, nodes):
+    return site_changes(wanted, nodes, agent_fingerprint())
 
 
 def both_ways(one, other):
-    assert site_changes(one, configured(one)) == site_changes(other, configured(other)) == []
-    return site_changes(one, configured(other)) + site_changes(other, configured(one))
+    assert refused(one, configured(one)) == refused(other, configured(other)) == []
+    return refused(one, configured(other)) + refused(other, configured(one))
 
 
 def change_of(name):
@@ -103,7 +106,12 @@ def test_the_vips_playbook_refuses_exactly_the_changed_settings_that_need_a_full
 
     lines = both_ways(model(**others), model(**{**others, name: value}))
 
-    assert [line.split()[0] for line in lines] == [f"cloudvip_{name}"] * (4 if TABLE[name].needs_site else 0)
+    subjects = [f"node {node}: cloudvip_{name} " for node in NODES] if TABLE[name].per_node else [f"cloudvip_{name} "]
+    subjects = ["health check ssh "] if name == "checks" else subjects
+    if TABLE[name].needs_site:
+        assert [sum(line.startswith(subject) for line in lines) for subject in subjects] == [2] * len(subjects), lines
+    else:
+        assert lines == []
 
 
 @pytest.mark.parametrize("pod", [POD, NEW_POD], ids=["attached", "new"])
@@ -131,24 +139,24 @@ def test_a_new_vip_needs_no_run_of_site_yml_although_it_changes_how_the_api_rate
 @pytest.mark.parametrize(
     ("before", "after", "said"),
     [
-        ({}, {"cluster": "other"}, "cloudvip_cluster = 'other': on n0, the cluster runs with 'routers'"),
-        ({}, {"failback_delay": 60}, "cloudvip_failback_delay = 60: on n0, the cluster runs with 0"),
-        (SCRIPT, {"command_timeout": 30}, "cloudvip_command_timeout = 30: on n0, the cluster runs with 20"),
-        ({"fencing": "oci"}, {"instance": "second"}, "n0 is another instance than the one that n0 would fence"),
+        ({}, {"failback_delay": 60}, "cloudvip_failback_delay 0 → 60"),
+        (SCRIPT, {"command_timeout": 30}, "cloudvip_command_timeout 20 → 30"),
+        ({"fencing": "oci"}, {"instance": "second"}, "node n0: instance first-n0 → second-n0"),
     ],
 )
 def test_a_refusal_shows_the_new_value_and_the_value_that_the_cluster_runs_with(before, after, said):
-    assert site_changes(model(**before, **after), configured(model(**before)))[0] == said
+    assert refused(model(**before, **after), configured(model(**before)))[0] == said
+
+
+def test_another_name_of_the_cluster_is_found():
+    assert former_names(model(cluster="other"), configured(model())) == ["routers"]
 
 
 def test_the_vips_playbook_reports_both_the_old_agent_version_and_the_differing_settings_of_a_node():
-    nodes = configured(model())
-    stored = {"cluster": "routers", "engine": "pacemaker", "profile": "fast", "unattached": [{"bindings": {}}]}
-    nodes["n1"]["site"] = {**stored, "program": "0123456789abcdef", "addresses": model()["addresses"]}
+    nodes = {**configured(model()), "n1": installed(model(profile="fast"), "n1")}
+    nodes["n1"]["site"]["program"] = "0123456789abcdef"
 
-    lines = site_changes(model(give_way=False, pods=[NEW_POD]), nodes)
-
-    assert [line for line in lines if "n1" in line] == [
-        "cloudvip_profile = 'balanced': on n1, the cluster runs with 'fast'",
+    assert refused(model(pods=[NEW_POD]), nodes) == [
         "n1 has the program of another version of this playbook",
+        "cloudvip_profile fast → balanced",
     ]

@@ -40,9 +40,11 @@ def fact_of(node, cloud):
 
 class Plan:
     def __init__(self, node, cloud="oci", vips=(VIP,)):
-        bound = [{"address": vip, "bindings": {"n1": {"vnic_id": MAC, "interface": "ens5"}}} for vip in vips]
+        bindings = {"n1": {"vnic_id": MAC, "interface": "ens5"}}
+        bound = [{"name": "shop", "address": vip, "prefix": 24, "bindings": bindings} for vip in vips]
         model = {"cluster": "web", "nodes": ["n1"], "engine": "pacemaker", "profile": "fast", "router": False}
         model |= {"cloud": cloud, "interfaces": {"n1": "ens3"}, "groups": [{"name": "main", "vips": bound}]}
+        model["addresses"] = {"n1": "10.0.3.5"}
         fact = fact_of(node, cloud)
         self.configured = configured_interfaces(model, "n1", fact["vnics"])["interfaces"]
         self.changes = [line for line in changes(model, {"n1": fact}, "") if "interface" in line]

@@ -1,13 +1,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The model lacks the arguments of checks and tests, and still shows when they change."""
+"""The model lacks the arguments of checks and tests, and has nothing from which they could be guessed."""
 
 from __future__ import annotations
 
 import json
+import re
 from typing import Any
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.check_trial import new_checks
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import Problems, RefusalError
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.sealing import sealed_model, unsealed_model
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.checks import as_service_check, parse_checks
@@ -42,12 +42,14 @@ def test_a_sealed_model_has_no_secret_and_the_inventory_restores_it(secret: str)
     assert unsealed_model(sealed, inventory(secret)) == plain
 
 
-def test_a_changed_password_makes_a_check_new() -> None:
+def test_a_seal_names_its_place_and_has_no_digest_of_the_arguments() -> None:
     old, new = (sealed_model(model(inventory(secret))) for secret in ("old", "new"))
 
-    assert (new_checks(new, old), new_checks(old, old), new_checks(model(inventory("old")), old)) == (["db"], [], [])
+    assert old == new
+    assert re.findall(r"#sealed-([\w-]+)", json.dumps(old)) == ["check-db", "check-page", "service-a", "test-a"]
 
 
-def test_no_node_gets_a_command_without_its_arguments() -> None:
+@pytest.mark.parametrize("lacking", ["cloudvip_checks", "cloudvip_services"])
+def test_no_node_gets_a_command_without_its_arguments(lacking: str) -> None:
     with pytest.raises(RefusalError, match="cloudvip_checks and cloudvip_services lack"):
-        unsealed_model(sealed_model(model(inventory("old"))), inventory("new"))
+        unsealed_model(sealed_model(model(inventory("old"))), {**inventory("old"), lacking: []})

@@ -5,12 +5,13 @@ import json
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.config import agent_config, vip_revisions
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.site import site_changes
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.site import agent_fingerprint
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.secret_values import secret_values
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._bug_report.variables import redacted
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.resources import pacemaker_resources
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._run.changes import site_changes
 
-from tests.unit.plugins.models import vip_model, vip_problems
+from tests.unit.plugins.models import installed, vip_model, vip_problems
 from tests.unit.plugins.module_utils.test_l2 import DEFAULT, address, gather, link
 from tests.unit.plugins.plugin_utils._model.test_ordinary_hosts import facts, inputs
 
@@ -70,9 +71,9 @@ def test_changing_a_vips_provider_id_changes_the_revision_hash_so_that_the_vip_i
 
 def test_adding_a_vip_does_not_need_the_site_playbook(given):
     before = vip_model(vips(1), **given)
-    nodes = {node: {"site": agent_config(before, node, facts(1)["vnics"])["site"]} for node in before["nodes"]}
+    nodes = {node: installed(before, node) for node in before["nodes"]}
 
-    assert site_changes(vip_model(vips(2), **given), nodes) == []
+    assert site_changes(vip_model(vips(2), **given), nodes, agent_fingerprint()) == []
 
 
 @pytest.mark.parametrize(("timeout", "count", "expected"), [(20, 1, "60s"), (20, 5, "120s"), (90, 2, "270s")])

@@ -35,7 +35,7 @@ def conf(options):
     return CONF.format("".join(f"    {name}: {value}\n" for name, value in options.items()))
 
 
-def plan(wanted, running=None, written=None, hostvars=None):
+def plan(wanted, running=None, written=None, hostvars=None, unknown=()):
     """Return the planned changes of a member whose corosync runs with some options, or with None does not run."""
     cmap = "".join(f"totem.{name} (u32) = {value}\n" for name, value in (running or {}).items())
     service = {"state": "inactive" if running is None else "active", "enabled": True, "installed": False}
@@ -45,6 +45,7 @@ def plan(wanted, running=None, written=None, hostvars=None):
         "quorum": "",
         "resources": [],
         "references": [],
+        "unknown_options": unknown,
         "conf": conf(written or running or {}),
         "running": "" if running is None else cmap + NODES,
         "services": defaultdict(lambda: service),
@@ -147,3 +148,12 @@ def test_an_option_that_corosync_cannot_reload_changes_only_while_corosync_is_st
         plan(wanted, running)
 
     assert list(plan(wanted, None, running)["totem"]) == list(wanted)
+
+
+def test_an_option_that_a_nodes_corosync_would_ignore_is_refused_with_the_nodes_name():
+    (problem,) = totem.ignored(["join", "ip_dscp"], {"n1": ["ip_dscp"], "n2": ["knet_mtu"], "n3": ["ip_dscp"]})
+    assert problem.startswith("pacemaker_totem.ip_dscp: expected no such option, because the corosync of n1 and n3 ")
+
+    assert plan({"join": 60}, unknown=["ip_dscp"])["totem"] == {"join": "60"}
+    with pytest.raises(RefusalError, match="the corosync of n1 is too old"):
+        plan({"ip_dscp": 46}, unknown=["ip_dscp"])

@@ -16,6 +16,7 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.absence import 
 )
 
 NODES = ["n1", "n2", "n3"]
+APPLIED = '{"groups": []}'
 
 
 def fact(number: int, **more: Any) -> dict[str, Any]:
@@ -41,7 +42,7 @@ def cluster(**others: dict[str, Any]) -> dict[str, Any]:
     members = member_facts({node: fact(number) for number, node in enumerate(NODES, 1)})
     site = {"engine": "keepalived", "members": members}
     found: dict[str, Any] = {
-        node: {"ansible_facts": {"cloudvip_vnic": fact(number, site=site, health_checks={"user": "root"})}}
+        node: {"ansible_facts": {"cloudvip_vnic": fact(number, site=site, applied_model=APPLIED)}}
         for number, node in enumerate(NODES, 1)
     }
     return {**found, "n2": {"__node_identity": {"unreachable": True}}, **others}
@@ -54,6 +55,7 @@ def test_the_facts_of_a_node_listed_as_down_are_taken_from_the_other_nodes_confi
     assert list(facts) == ["n2"]
     assert facts["n2"]["instance_id"] == "vm2"
     assert facts["n2"]["vnics"][0]["private_ip"] == "192.0.2.2"
+    assert facts["n2"]["applied_model"] == APPLIED
     # The stored facts equal the live ones, so the node's absence changes no file.
     assert member_facts(facts)["n2"] == member_facts({"n2": fact(2)})["n2"]
 

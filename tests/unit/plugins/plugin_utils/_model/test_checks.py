@@ -71,8 +71,8 @@ def test_explicit_values_override_the_defaults_and_numbers_may_be_strings() -> N
         ({**PROCESS, "process": "a b"}, "(proxy).process = 'a b': expected the name of an executable"),
         ({**SCRIPT, "command": "disk-ok"}, "(disk).command = 'disk-ok': expected the absolute path of a program"),
         ({**SCRIPT, "command": "/x 'y"}, "expected the absolute path of a program, with its arguments"),
-        ({**SCRIPT, "command": ["/x"]}, "(disk).command = ['/x']: expected the absolute path of a program"),
-        ({**SCRIPT, "command": "'/my program'"}, "expected the absolute path of a program, with its arguments"),
+        ({**SCRIPT, "command": ["x"]}, "(disk).command = ['x']: expected the absolute path of a program"),
+        ({**SCRIPT, "command": "'my program'"}, "expected the absolute path of a program, with its arguments"),
         ({**SCRIPT, "command": ""}, "(disk).command = '': expected the absolute path of a program"),
     ],
 )
@@ -82,6 +82,13 @@ def test_the_error_for_an_invalid_check_has_its_name_the_value_and_the_expectati
     assert checks == []
     assert len(found) == 1
     assert problem in found[0]
+
+
+@pytest.mark.parametrize("command", [["/my program", "a b"], "'/my program' 'a b'"])
+def test_a_command_may_be_a_list_and_its_program_may_be_quoted(command: object) -> None:
+    (check,), found = parsed([{**SCRIPT, "command": command}])
+
+    assert (check["command"], found) == ("'/my program' 'a b'", [])
 
 
 def test_every_problem_of_every_check_is_named() -> None:

@@ -6,14 +6,15 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.config import agent_config
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.network import reboot_warnings
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.site import site, site_changes
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.site import agent_fingerprint
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.keepalived.instances import keepalived_instances
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory import conflicts, review
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles import firewall_opening
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._run.changes import site_changes
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._run.new_address import refuse_other_routes, units_to_stop
 
-from tests.unit.plugins.models import vip_model, vip_problems
+from tests.unit.plugins.models import installed, vip_model, vip_problems
 
 WEB = {"name": "web", "address": "192.168.56.50/24"}
 NAT, MANAGEMENT, LAN, HEARTBEAT = "10.0.2.15", "10.0.2.{}", "192.168.56.{}", "172.16.0.{}"
@@ -45,7 +46,7 @@ def model(facts, **settings):
 
 def running(facts, **settings):
     """Return the facts after a run with these settings."""
-    return {node: {**fact, "site": site(model(facts, **settings), node)} for node, fact in facts.items()}
+    return {node: {**fact, **installed(model(facts, **settings), node)} for node, fact in facts.items()}
 
 
 def addresses(pattern, count=2):
@@ -193,4 +194,4 @@ def test_another_interface_is_refused_with_the_steps_until_the_engine_has_stoppe
         units_to_stop(on_n1(facts, rc=0), wanted)
 
     assert units_to_stop(on_n1(facts, rc=3), wanted)
-    assert "the nodes are n1 (172.16.0.1)" in site_changes(wanted, facts)[0]
+    assert "node n1: address 192.168.56.1 → 172.16.0.1" in site_changes(wanted, facts, agent_fingerprint())

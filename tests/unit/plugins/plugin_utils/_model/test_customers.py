@@ -8,14 +8,16 @@ from ipaddress import IPv4Network
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent import kernel_modules, routing
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.bindings import routed_networks
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.site import site, vip_ports
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.site import vip_ports
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.settings import Settings
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.review import review
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._model import present_vips
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.applied import applied_form
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._operations import drill_filters
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._run.changes import changes
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._run.omissions import omissions
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._run.omissions import Inventory, omissions
 
+from tests.unit.plugins.models import installed
 from tests.unit.plugins.properties.inventories import bare_fact
 
 FACTS = {"n1": bare_fact(1), "n2": bare_fact(2)}
@@ -49,8 +51,7 @@ def model(entries):
 
 def running(entries):
     """Return the facts of nodes on which the entries were applied."""
-    addresses = [vip["address"].partition("/")[0] for vip in entries]
-    return {node: {**fact, "vips": addresses, "site": site(model(entries), node)} for node, fact in FACTS.items()}
+    return {node: {**fact, **installed(model(entries), node)} for node, fact in FACTS.items()}
 
 
 def on_node(network):
@@ -95,7 +96,6 @@ def test_an_empty_list_lets_nothing_pass_and_all_is_the_same_as_no_filter():
         ({"inbound": [{}]}, "inbound[0].port is not set"),
         ({"inbound": [{"protocol": "udp"}]}, "inbound[0].port is not set"),
         ({"inbound": [{"port": 0}]}, "a port from 1 to 65535"),
-        ({"inbound": [{"port": 1, "protocol": None}]}, "protocol is empty"),
         ({"inbound": [{"port": 1, "protocol": "gre"}]}, "tcp or udp or icmp"),
         ({"inbound": [{"port": 8, "protocol": "icmp"}]}, "port = 8: there is no such key"),
         *(({"inbound": [{"port": 1, "from": empty}]}, "from is empty") for empty in (None, "", [], "[]")),
@@ -107,6 +107,12 @@ def test_an_empty_list_lets_nothing_pass_and_all_is_the_same_as_no_filter():
 )
 def test_invalid_keys_are_refused(keys, said):
     assert said in "\n".join(reviewed(vips({**SECOND, **keys}))["problems"])
+
+
+def test_a_protocol_that_is_null_gets_its_default():
+    null, plain = (model(vips({**SECOND, "inbound": [{"port": 1, **keys}]})) for keys in ({"protocol": None}, {}))
+
+    assert null == plain
 
 
 def test_equal_networks_behind_one_pod_are_refused_even_with_a_mapping():
@@ -149,26 +155,26 @@ def without(entry, key):
 @pytest.mark.parametrize(
     ("forgotten", "said", "written"),
     [
-        (without(FILTERED, "inbound"), "write inbound: all", {"inbound": "all"}),
-        (without(FILTERED, "outbound"), "write outbound: all", {"outbound": "all"}),
-        (without(FILTERED, "mapped_to"), f"Restore mapped_to: {MAPPED}", {"mapped_to": REAL}),
+        (without(FILTERED, "inbound"), "it has no value for `inbound`", {"inbound": "all"}),
+        (without(FILTERED, "outbound"), "it has no value for `outbound`", {"outbound": "all"}),
+        (without(FILTERED, "mapped_to"), "it has no value for `mapped_to`", {"mapped_to": REAL}),
         (
             {**FILTERED, "inbound": [{"port": 5666}]},
-            "Restore from: [172.20.136.16/28]; or write from: 0.0.0.0/0",
+            "the rule for 5666 has no value for `from`",
             {"inbound": [{"port": 5666, "from": EVERYONE}]},
         ),
     ],
 )
 def test_a_forgotten_key_is_refused_and_a_written_value_opens_the_filter(forgotten, said, written):
-    settings = Settings("web", list(FACTS), running(vips(FILTERED, first=())))
+    applied, settings = applied_form(model(vips(FILTERED, first=()))), Settings("web", list(FACTS), FACTS)
 
     def refusals(*networks):
         entries = vips(*networks, first=())
-        return omissions(model(entries), entries, settings, lambda _name, _node: True)
+        return omissions(applied, model(entries), Inventory(entries, settings, lambda _name, _node: True))
 
     (refusal,) = refusals(forgotten)
 
-    assert said in refusal
+    assert refusal.reason == said
     assert refusals({**forgotten, **written}) == refusals(FILTERED) == refusals() == []
 
 
@@ -176,8 +182,13 @@ def test_the_summary_names_a_new_customer_and_a_changed_filter():
     def lines(before, after):
         return [line for line in changes(model(after), running(before), "") if "updated" not in line]
 
-    assert lines(vips(), vips(FILTERED)) == [f"web: network {MAPPED} of second added"]
-    assert lines(vips(FILTERED), vips({**FILTERED, "outbound": []})) == ["web: filter of second changed"]
+    inbound = "443, 5666 from 172.20.136.16/28, icmp"
+    outbound = "514-515/udp to 172.20.136.20/32, 514-515/udp to 172.20.136.21/32"
+    (added,) = lines(vips(), vips(FILTERED))
+
+    assert added.startswith(f"web: network second added: destination {REAL}; ")
+    assert added.endswith(f"mapped_to {MAPPED}; inbound {inbound}; outbound {outbound}")
+    assert lines(vips(FILTERED), vips({**FILTERED, "outbound": []})) == [f"web: second: outbound {outbound} → none"]
 
 
 @pytest.mark.parametrize(

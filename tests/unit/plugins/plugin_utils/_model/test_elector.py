@@ -56,7 +56,7 @@ def test_a_key_that_was_pasted_in_place_of_its_path_is_not_shown():
     assert "canary" not in problem
 
 
-@pytest.mark.parametrize("query", ["token=canary", "lag=1MB&API_KEY=canary", "password=canary"])
+@pytest.mark.parametrize("query", ["token=canary", "lag=1MB&API_KEY=canary", "password=canary", "auth=canary"])
 def test_a_secret_in_the_urls_query_is_refused_and_not_shown(query):
     (problem,) = reviewed({}, {"elector": f"{HTTPS}?{query}"}, engine="external")["problems"]
 
@@ -64,5 +64,6 @@ def test_a_secret_in_the_urls_query_is_refused_and_not_shown(query):
     assert "canary" not in problem
 
 
-def test_the_url_may_have_other_parameters():
-    assert reviewed({}, {}, engine="external", elector=f"{HTTPS}?lag=1MB&tag_key=a")["problems"] == []
+@pytest.mark.parametrize("query", ["lag=1MB&tag_key=a", "key=service/leader"])
+def test_the_url_may_have_other_parameters(query):
+    assert reviewed({}, {}, engine="external", elector=f"{HTTPS}?{query}")["problems"] == []

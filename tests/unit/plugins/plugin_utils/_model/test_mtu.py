@@ -8,11 +8,12 @@ from ansible_collections.cloudvip.ha.plugins.module_utils._persistence import Pe
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.bindings import configured_interfaces
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.generation import next_generation
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.link_limits import mtu_problems
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.site import agent_fingerprint, site
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.site import agent_fingerprint
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.settings import Settings
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.review import review
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._run.changes import changes
 
+from tests.unit.plugins.models import installed
 from tests.unit.plugins.plugin_utils._agent.test_transient_interfaces import MAC, OWN, VIP, fact_of, host
 
 BACK = {"name": "back", "address": f"{VIP}/24"}
@@ -134,8 +135,8 @@ def test_an_mtu_change_appears_in_the_run_summary_and_increments_the_config_gene
     plain, narrow = (reviewed([{**BACK, **keys}])["model"] for keys in ({}, {"mtu": 1400}))
 
     def summary(before, after):
-        return changes(after, {"n1": {"site": site(before, "n1"), "vips": [VIP]}}, agent_fingerprint())
+        return changes(after, {"n1": installed(before, "n1")}, agent_fingerprint())
 
-    assert summary(plain, narrow) == [f"web: mtu of VIP {VIP} set to 1400"]
-    assert summary(narrow, plain) == [f"web: mtu of VIP {VIP} removed"]
+    assert summary(plain, narrow) == ["web: VIP back: mtu none → 1400"]
+    assert summary(narrow, plain) == ["web: VIP back: mtu 1400 → none"]
     assert next_generation(narrow, [next_generation(plain, [])])["number"] == 2

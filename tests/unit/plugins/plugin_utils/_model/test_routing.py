@@ -6,11 +6,14 @@ import re
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent import routing
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.site import site, site_changes
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.site import agent_fingerprint, site
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.settings import Settings
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.review import review
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.routing import forwarding_of, unnamed_forwarding
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles import conntrackd, firewall_opening
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._run.changes import site_changes
+
+from tests.unit.plugins.models import installed
 
 CUSTOMER = {"name": "one", "destination": "172.16.1.0/24"}
 TRANSIT = {"name": "transit", "address": "10.0.0.100/24"}
@@ -62,7 +65,7 @@ def test_adding_a_customer_network_leaves_the_vip_groups_unchanged_and_needs_no_
     before, after = model({}), model({"networks": [CUSTOMER], "snat": True, "isolated": True})
 
     assert before["groups"] == after["groups"]
-    assert site_changes(after, {node: {"site": site(before, node)} for node in before["nodes"]}) == []
+    assert site_changes(after, {node: installed(before, node) for node in before["nodes"]}, agent_fingerprint()) == []
 
 
 def test_a_single_vip_with_customer_networks_behind_it_makes_the_cluster_a_router():

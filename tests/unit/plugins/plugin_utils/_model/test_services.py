@@ -53,10 +53,12 @@ def test_services_keep_their_order_and_get_their_defaults() -> None:
         ({**WEB, "group": "man"}, {}, "did you mean 'main'?"),
         (WEB, {"groups": ["a", "b"]}, "a or b"),
         ({**WEB, "options": {"a": 1}}, {}, "only an agent has options"),
-        *(({**WEB, "test": test}, {}, "one program") for test in ("./a", "a 'b", "", ["a"], True)),
+        *(({**WEB, "test": test}, {}, "one program") for test in ("./a", "a 'b", "", [], ["a", {}], True)),
         *(({**WEB, "files": files}, {}, "absolute paths") for files in (["a.conf"], "/a, /b", ["/"], [1], {"/a": 1})),
         ({**DISK, "options": {"device": "/dev/sdb", "directory": "/srv/"}, "files": "/srv/a"}, {}, "only the holder"),
         ({**WEB, "essential": "perhaps"}, {}, "true, or false"),
+        ({**WEB, "may_run_twice": "perhaps"}, {}, "false, or true for a service that may start before"),
+        ({**DISK, "may_run_twice": True}, {}, "two mounts destroy a file system"),
         ({"name": "web", "agent": "systemd:nginx"}, {}, "write unit: nginx"),
         ({**DISK, "options": {"password": "x"}}, {}, "expected no secret"),
         (DISK, {"fencing": "none"}, "expected cloudvip_fencing: oci beside it, or a unit"),
@@ -86,6 +88,19 @@ def test_an_invalid_service_is_refused_with_the_cause(
 
     assert len(problems) == 1, problems
     assert message in problems[0]
+
+
+@pytest.mark.parametrize("value", ["ro,password=canary", "name=a,secret=canary", "user=a%canary", "x://a:canary@b/"])
+def test_a_secret_inside_an_options_value_is_refused_and_not_shown(value: str) -> None:
+    _, (problem,) = parsed([{**DISK, "options": {"options": value}}])
+
+    assert "options.options: expected no secret" in problem
+    assert "canary" not in problem
+
+
+@pytest.mark.parametrize("value", ["credentials=/etc/smb", "name=a,secretfile=/etc/ceph/a", "user=a,size=50%"])
+def test_an_option_may_name_a_user_or_the_file_with_a_secret(value: str) -> None:
+    assert parsed([{**DISK, "options": {"options": value}}])[1] == []
 
 
 def test_a_duplicate_service_name_or_unit_is_refused() -> None:
@@ -206,12 +221,14 @@ def test_a_non_essential_service_is_outside_the_resource_group_and_starts_after_
     assert plan["resources"][0]["operations"][1]["attributes"] == {"timeout": "100s"}
 
 
-def test_only_the_services_of_a_vip_group_with_a_shared_disk_require_fencing() -> None:
-    services, _ = parsed([DISK, {"name": "db", "unit": "db"}, {**WEB, "group": "b"}], groups=["main", "b"])
+def test_services_require_fencing_unless_all_of_their_vip_group_may_run_twice() -> None:
+    twice = {"may_run_twice": True}
+    entries = [DISK, {"name": "cache", "unit": "cache", **twice}, {**WEB, "group": "b", **twice}]
+    services, _ = parsed([*entries, {"name": "db", "unit": "db", "group": "c"}], groups=["main", "b", "c"])
 
     fenced = _service_plan.plan(services, {}, is_fencing=True)["resources"]
 
-    assert [resource["meta"]["requires"] for resource in fenced] == ["fencing", "fencing", "quorum"]
+    assert [resource["meta"]["requires"] for resource in fenced] == ["fencing", "fencing", "quorum", "fencing"]
     assert all("requires" not in resource["meta"] for resource in _service_plan.plan(services[2:], {})["resources"])
 
 

@@ -118,11 +118,22 @@ def test_an_empty_setting_is_refused_and_does_not_get_its_default(name: str, emp
     assert problem.startswith(f"cloudvip_{name} is empty: expected ")
 
 
-@pytest.mark.parametrize("key", ["isolated", "snat", "state", "group"])
-def test_an_empty_key_is_refused_and_does_not_get_its_default(key: str) -> None:
-    (problem,) = problems([{**SHOP, key: None}])
+def test_an_empty_isolated_is_refused_because_its_default_exposes_a_network() -> None:
+    (problem,) = problems([{**SHOP, "isolated": None}])
 
-    assert problem.startswith(f"cloudvip_vips[0] (shop).{key} is empty: expected ")
+    assert problem.startswith("cloudvip_vips[0] (shop).isolated is empty: expected ")
+
+
+@pytest.mark.parametrize("key", ["snat", "state", "group"])
+def test_another_key_of_a_vip_gets_its_default_if_it_is_null(key: str) -> None:
+    assert model([{**SHOP, key: None}]) == model([SHOP])
+
+
+@pytest.mark.parametrize("key", ["essential", "may_run_twice", "state", "group"])
+def test_a_key_of_a_service_gets_its_default_if_it_is_null(key: str) -> None:
+    web = {"name": "web", "unit": "nginx"}
+
+    assert model([SHOP], services=[{**web, key: None}]) == model([SHOP], services=[web])
 
 
 def test_tags_may_be_numbers_and_dates() -> None:

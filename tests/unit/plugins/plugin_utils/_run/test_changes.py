@@ -7,15 +7,13 @@ import json
 from typing import Any
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.site import agent_fingerprint, site
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.site import agent_fingerprint
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._run.changes import changes
 
+from tests.unit.plugins.models import installed
+from tests.unit.plugins.properties.inventories import Nodes, inventory
 
-def vips(*numbers: int) -> list[dict[str, Any]]:
-    bindings = {"a": {"interface": "eth0"}}
-    return [{"name": "main", "vips": [{"address": f"192.0.2.{number}", "bindings": bindings} for number in numbers]}]
-
-
+VIP = {"name": "shop", "address": "192.0.2.50", "prefix": 24, "group": "main", "bindings": {"a": {"interface": "eth0"}}}
 MODEL: dict[str, Any] = {
     "cluster": "web",
     "nodes": ["a", "b"],
@@ -24,76 +22,130 @@ MODEL: dict[str, Any] = {
     "profile": "fast",
     "fencing": "none",
     "router": False,
-    "groups": vips(50),
+    "groups": [{"name": "main", "vips": [VIP]}],
     "checks": [{"name": "page", "port": 80}],
 }
-BUILT = {"site": site(MODEL, "a"), "vips": ["192.0.2.50"], "health_checks": {"checks": MODEL["checks"]}}
+BUILT = installed(MODEL, "a")
+SHOP = {"name": "shop", "address": "10.0.0.50/24"}
+POD = {"name": "pod", "address": "10.1.0.50/24"}
+CUSTOMER = {"name": "customer3", "destination": "172.16.3.0/24", "outbound": [{"port": 443}, {"port": 8443}]}
+DISK = {"name": "data", "agent": "ocf:heartbeat:Dummy", "options": {"fstype": "xfs"}}
+WEB = {"name": "web", "unit": "nginx", "test": "nginx -t"}
+FENCED = {"cloud": "oci", "fencing": "oci", "fencing_scope": "compartment"}
 
 
-def test_the_summary_lists_a_changed_timeout_of_the_custom_cloud_script() -> None:
-    model = {**MODEL, "groups": vips(50, 51), "cloud_settings": {"timeout": 9}}
-
-    assert changes(model, {"a": BUILT}, agent_fingerprint()) == [
-        "web: time limit or rate limit of the script changed",
-        "web: VIP 192.0.2.51 added",
-    ]
+@pytest.fixture
+def nodes(tmp_path, monkeypatch):
+    monkeypatch.setenv("CLOUDVIP_ROOT", str(tmp_path))
+    return Nodes(tmp_path)
 
 
-def test_the_summary_of_a_first_run_lists_the_new_cluster_its_vips_checks_and_fencing() -> None:
-    assert changes({**MODEL, "fencing": "oci"}, {"a": {}, "b": {}}, agent_fingerprint()) == [
-        "web: new cluster of a, b with the engine pacemaker",
-        "web: VIP 192.0.2.50 added",
-        "web: health check page added",
-        "web: fencing switched on",
+def routers(*networks, **keys):
+    return inventory(SHOP, POD | {"networks": list(networks)} | keys)
+
+
+def with_nodes(**addresses):
+    return {**MODEL, "nodes": list(addresses), "addresses": addresses}
+
+
+def test_the_list_of_a_first_run_has_the_new_cluster_with_its_settings_vips_and_checks(nodes):
+    assert nodes.changes(inventory(checks=[{"name": "ssh", "type": "process", "process": "sshd"}], profile="fast")) == [
+        "new cluster of n1, n2 with the engine pacemaker",
+        "cloudvip_profile balanced → fast",
+        "VIP shop added: address 10.0.0.50/24",
+        "health check ssh added: type process; process sshd; interval 2; timeout 1; fall 2; rise 2",
     ]
 
 
 @pytest.mark.parametrize(
-    ("wanted", "said"),
+    ("before", "after", "said"),
     [
-        ({}, []),
-        ({"fencing": "oci"}, ["fencing switched on"]),
-        ({"give_way": False}, ["giving way switched off"]),
-        ({"failback_delay": 300}, ["failback after 300 s"]),
-        ({"engine": "keepalived"}, ["engine changed from pacemaker to keepalived"]),
-        ({"groups": vips(51, 52)}, ["VIPs 192.0.2.51, 192.0.2.52 added", "VIP 192.0.2.50 removed"]),
-        ({"groups": vips(*range(50, 70))}, ["19 VIPs added"]),
-        ({"checks": [{"name": "page", "port": 81}]}, ["health check page changed"]),
-        ({"services": [{"unit": "nginx"}], "notify": ["url"]}, ["service nginx added", "notifications switched on"]),
-        ({"quorum_device": "q"}, ["quorum device q added"]),
+        (inventory(), inventory(SHOP | {"name": "SHOP", "prefix": 24}), []),
+        (inventory(), inventory(engine="keepalived"), ["cloudvip_engine pacemaker → keepalived"]),
+        (inventory(), inventory(give_way=False), ["cloudvip_give_way true → false"]),
+        (inventory(), inventory(SHOP | {"preferred_node": "n2"}), ["VIP group main: preferred_node none → n2"]),
+        (inventory(), inventory(SHOP | {"group": "edge"}), ["VIP shop: group main → edge"]),
+        (routers(CUSTOMER), routers(CUSTOMER | {"outbound": "all"}), ["customer3: outbound 443, 8443 → all"]),
+        (routers(CUSTOMER), routers(CUSTOMER | {"outbound": CUSTOMER["outbound"][::-1]}), []),
+        (routers(CUSTOMER), routers(CUSTOMER | {"inbound": []}), ["customer3: inbound all → none"]),
+        (routers(CUSTOMER), routers(CUSTOMER | {"via": "10.1.0.9"}), ["customer3: via none → 10.1.0.9"]),
+        (routers(CUSTOMER), routers(CUSTOMER, snat=True), ["subnet 10.1.0.0/24: snat false → 10.1.0.50"]),
+        (
+            routers(CUSTOMER),
+            routers(CUSTOMER) + "cloudvip_forwarding: all",
+            ["cloudvip_forwarding routed → all"],
+        ),
+        (
+            inventory(services=[DISK, WEB], **FENCED),
+            inventory(services=[WEB, DISK | {"options": {"fstype": "ext4"}}], **FENCED),
+            [
+                "service data: options {fstype: 'xfs'} → {fstype: 'ext4'}",
+                "order of the services data, nginx → nginx, data",
+            ],
+        ),
     ],
 )
-def test_the_summary_of_a_later_run_lists_each_change_once_for_all_nodes(
-    wanted: dict[str, Any], said: list[str]
-) -> None:
-    assert changes({**MODEL, **wanted}, {"a": BUILT, "b": BUILT}, agent_fingerprint()) == [
-        f"web: {line}" for line in said
+def test_a_change_is_listed_once_with_its_old_and_its_new_value(nodes, before, after, said):
+    nodes.apply(before)
+
+    assert nodes.changes(after) == said
+
+
+def test_what_is_removed_or_opened_comes_before_what_is_added(nodes):
+    old, new = ({"name": f"Acme Corp {n}", "destination": f"172.17.{n}.0/24"} for n in (1, 2))
+    nodes.apply(routers(CUSTOMER, old))
+
+    assert nodes.changes(routers(new, CUSTOMER | {"outbound": "all"}, name="inner")) == [
+        "network Acme Corp 1 removed: destination 172.17.1.0/24; VIP 10.1.0.50; inbound all; outbound all",
+        "customer3: outbound 443, 8443 → all",
+        "VIP inner: name pod → inner",
+        "network Acme Corp 2 added: destination 172.17.2.0/24; VIP 10.1.0.50; inbound all; outbound all",
     ]
 
 
-def routers(*networks: tuple[str, str], snat: bool = False, isolated: bool = False) -> dict[str, Any]:
-    entries = [{"name": name, "destination": destination} for name, destination in networks]
-    subnet = {"vip": "192.0.2.50", "snat": snat, "isolated": isolated, "networks": json.dumps(entries)}
-    return {**MODEL, "router": True, "routing": {"subnets": [subnet], "synced_group": ""}}
+@pytest.mark.parametrize("name", ["Acme Corp", 'O\'Neil "& Söhne": 東京', "{{ a }} #sealed; b"])
+def test_a_customers_name_reaches_the_plan_and_the_nodes_as_text(nodes, name):
+    nodes.apply(routers(CUSTOMER | {"name": name}))
+
+    assert nodes.changes(routers(CUSTOMER | {"name": name, "inbound": []})) == [f"{name}: inbound all → none"]
+    config = json.loads((nodes.directory / "n1/config.json").read_text())
+    assert config["routing"]["subnets"][0]["networks"][0]["name"] == name
 
 
-def test_the_summary_lists_added_and_removed_customer_networks_and_changes_of_snat_and_isolation() -> None:
-    before = routers(("one", "172.16.1.0/24"), ("two", "172.16.2.0/24"), isolated=True)
-    after = routers(("one", "172.16.1.0/24"), ("three", "172.16.3.0/24"), snat=True)
+def test_a_name_with_a_line_break_is_refused(nodes):
+    assert "'a\\nb': expected one line" in nodes.refusal(routers(CUSTOMER | {"name": "a\nb"}))
 
-    assert changes(after, {name: {**BUILT, "site": site(before, "a")} for name in "ab"}, agent_fingerprint()) == [
-        "web: network 172.16.3.0/24 of three added",
-        "web: network 172.16.2.0/24 of two removed",
-        "web: SNAT of VIP 192.0.2.50 switched on",
-        "web: isolation of VIP 192.0.2.50 switched off",
-    ]
-    assert changes(after, {name: {**BUILT, "site": site(after, "a")} for name in "ab"}, agent_fingerprint()) == []
+
+def test_each_of_many_additions_is_listed_and_the_unchanged_part_of_a_long_list_is_counted(nodes):
+    ports = [{"port": port} for port in range(1, 12)]
+    more = [{"name": f"c{number}", "destination": f"172.18.{number}.0/24"} for number in range(200)]
+    nodes.apply(routers(CUSTOMER | {"outbound": ports[:-1]}))
+
+    first, *added = nodes.changes(routers(CUSTOMER | {"outbound": ports[1:]}, *more))
+
+    assert first == "customer3: outbound 1, 9 unchanged → 11, 9 unchanged"
+    assert len(added) == 200
+
+
+def test_neither_the_list_nor_the_stored_model_has_a_secret(nodes):
+    secret = "hunter2-hunter2"
+    text = inventory(
+        checks=[{"name": "a", "type": "script", "command": ["/bin/a", f"-p{secret}"]}],
+        services=[WEB | {"test": f"nginx {secret}", "check": {"type": "http", "url": f"http://a/?token={secret}"}}],
+        notify=[{"url": f"https://hooks.example.com/{secret}"}, {"command": f"/bin/b {secret}"}],
+    )
+
+    listed = nodes.changes(text)
+    nodes.apply(text)
+
+    assert "cloudvip_notify none → https://hooks.example.com/…, /bin/b …" in listed
+    assert secret not in str([listed, nodes.facts])
 
 
 def test_the_summary_shows_a_node_with_a_new_name_as_added_and_the_old_one_as_removed() -> None:
-    said = changes({**MODEL, "nodes": ["a", "c"]}, {"a": BUILT, "c": {}}, agent_fingerprint())
+    said = changes(with_nodes(a="192.0.2.1", c="192.0.2.3"), {"a": BUILT, "c": {}}, agent_fingerprint())
 
-    assert said == ["web: node c added", "web: node b removed"]
+    assert said == ["web: node b removed", "web: node c added"]
 
 
 def member(instance_id: str, **members: str) -> dict[str, Any]:
@@ -118,56 +170,20 @@ def test_a_new_machine_under_a_known_name_is_reported_as_replaced_and_not_as_add
     assert changes(MODEL, {"a": member("i-a", a="i-a", b="i-b"), "b": facts}, agent_fingerprint()) == said
 
 
-def test_a_cluster_of_an_old_version_is_reported_as_updated_and_not_as_new() -> None:
-    assert changes(MODEL, {"a": {"vips": ["192.0.2.50"]}}, agent_fingerprint()) == ["web: cloudvip updated"]
-
-
 def test_a_cloned_node_is_reported_as_added_despite_its_copied_configuration():
     clone = {**BUILT, "vips": ["192.0.2.49"]}
 
-    said = changes({**MODEL, "nodes": ["a", "b", "c"]}, {"a": BUILT, "b": BUILT, "c": clone}, agent_fingerprint())
+    said = changes(
+        with_nodes(**MODEL["addresses"], c="192.0.2.3"), {"a": BUILT, "b": BUILT, "c": clone}, agent_fingerprint()
+    )
 
     assert said == ["web: node c added"]
 
 
 def test_renamed_nodes_are_reported_as_renamed_and_not_as_a_new_cluster() -> None:
-    model = {**MODEL, "nodes": ["c", "d"], "addresses": {"c": "192.0.2.1", "d": "192.0.2.2"}}
+    model = with_nodes(c="192.0.2.1", d="192.0.2.2")
 
     assert changes(model, {"c": BUILT, "d": BUILT}, agent_fingerprint()) == [
         "web: node a renamed to c",
         "web: node b renamed to d",
-    ]
-
-
-DISK = {"name": "data", "unit": None, "options": {"fstype": "xfs"}}
-WEB = {"name": "web", "unit": "nginx", "test": "nginx -t"}
-
-
-@pytest.mark.parametrize(
-    ("services", "said"),
-    [
-        ([{**DISK, "options": {"fstype": "ext4"}}, WEB], "options of data changed"),
-        ([DISK, {**WEB, "files": ["/etc/nginx"]}], "files of nginx changed"),
-        ([WEB, DISK], "order of the services changed"),
-        ([DISK], "service nginx removed"),
-    ],
-)
-def test_the_summary_lists_each_change_of_the_services_once(services, said):
-    built = {**BUILT, "site": site({**MODEL, "services": [DISK, WEB]}, "a")}
-
-    assert changes({**MODEL, "services": services}, {"a": built}, agent_fingerprint()) == [f"web: {said}"]
-
-
-def test_the_summary_lists_opened_and_closed_ports() -> None:
-    def with_port(ports: str) -> Any:
-        (group,) = vips(50)
-        group["vips"][0]["ports"] = [{"protocol": "tcp", "ports": ports, "source": "0.0.0.0/0"}]
-        return {**MODEL, "groups": [group]}
-
-    built = {"a": {**BUILT, "site": site(with_port("80"), "a")}}
-
-    assert changes(with_port("80"), built, agent_fingerprint()) == []
-    assert changes(with_port("443"), built, agent_fingerprint()) == [
-        "web: port 443/tcp of 192.0.2.50 for 0.0.0.0/0 opened",
-        "web: port 80/tcp of 192.0.2.50 for 0.0.0.0/0 closed",
     ]

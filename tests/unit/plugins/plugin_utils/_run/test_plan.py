@@ -4,15 +4,20 @@
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.site import site
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles import PLANNERS
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._run.plan import only_vips_differ, plan_run, roles_with_work
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._run.survey import find_work
 
 from tests.unit.plugins.action.acting import action, said
+from tests.unit.plugins.models import installed
 from tests.unit.plugins.plugin_utils._reports.test_verdict import node
 
-VIP = {"address": "192.0.2.50", "bindings": {name: {"vnic_id": name} for name in ("n1", "n2")}}
+VIP = {
+    "name": "shop",
+    "address": "192.0.2.50",
+    "prefix": 24,
+    "bindings": {name: {"vnic_id": name} for name in ("n1", "n2")},
+}
 MODEL = {"cluster": "web", "engine": "pacemaker", "nodes": ["n1", "n2"], "groups": [{"name": "a", "vips": [VIP]}]}
 SWITCHING = ["vip_agent", "pacemaker"]
 ALL = ["node", "firewall", *SWITCHING]
@@ -62,7 +67,8 @@ def test_a_cluster_gets_no_roles_if_a_node_has_failed_unless_that_node_is_listed
 
 
 CONFIG = "write /etc/cloudvip/config.json"
-RUNNING = {**MODEL, "groups": [], "router": False, "checks": [], "addresses": {}, "fencing": "oci"}
+RUNNING = {**MODEL, "groups": [], "router": False, "checks": [], "fencing": "oci"}
+RUNNING["addresses"] = {"n1": "192.0.2.1", "n2": "192.0.2.2"}
 
 
 def survey(drift=None, other=None, old_lists=False):
@@ -95,14 +101,14 @@ NEW_VIP = {"drift": {"vip_agent": [CONFIG]}, "other": {"pacemaker": ["update the
     ],
 )
 def test_a_run_takes_the_vips_only_shortcut_only_if_nothing_else_differs_on_any_node(second_node, settings, is_short):
-    facts = {name: {"site": site(RUNNING, name)} for name in RUNNING["nodes"]}
+    facts = {name: installed(RUNNING, name) for name in RUNNING["nodes"]}
     surveys = {"n1": survey(**NEW_VIP), "n2": survey(**second_node)}
 
     assert only_vips_differ(RUNNING | settings, surveys, facts) is is_short
 
 
 def test_an_unhealthy_cluster_without_config_drift_gets_a_full_run_and_not_the_vips_only_shortcut():
-    facts = {name: {"site": site(RUNNING, name)} for name in RUNNING["nodes"]}
+    facts = {name: installed(RUNNING, name) for name in RUNNING["nodes"]}
 
     assert not only_vips_differ(RUNNING, {"n1": survey(), "n2": survey()}, facts)
 

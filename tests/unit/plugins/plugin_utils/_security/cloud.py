@@ -115,8 +115,9 @@ class Cloud:
         return self.verdict().endswith(ALL_IS_WELL)
 
     def notices(self, had_vips=(), had_networks=()):
-        behind = {"networks": [f"{network} of somebody" for network in had_networks]}
-        facts = {name: {"vips": list(had_vips), "site": {"behind": behind}} for name in self.facts}
+        networks = json.dumps([{"name": "somebody", "destination": network} for network in had_networks])
+        applied = json.dumps({"routing": {"subnets": [{"vip": "192.0.2.50", "networks": networks}]}})
+        facts = {name: {"vips": list(had_vips), "applied_model": applied} for name in self.facts}
         return "\n".join(notices.new_customers(self.model, facts, SecurityView.of(self.examined["security"])))
 
     def follow(self, advice):

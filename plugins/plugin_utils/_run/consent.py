@@ -1,0 +1,90 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# This plugin util is PRIVATE to the collection.
+"""Ask for the user's consent to changes that no written value asks for, and carry out the removals among them."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import re
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import dataclass
+from itertools import count
+from typing import Any
+
+from .entries import Entry, Kind
+from .omissions import Omission
+from .wording import line_of
+
+VARIABLE = "cloudvip_confirm"
+_CODE = re.compile(r"c[0-9a-f]{9}")
+
+
+@dataclass(frozen=True)
+class ConsentRequest:
+    """The changes of one cluster that need consent.
+
+    :param generation: that of the applied configuration, so that a code is good for one change only
+    :param has_public_ips: whether a VIP in this cloud may have a public IP that cloudvip has created
+    """
+
+    cluster: str
+    generation: int
+    omissions: Sequence[Omission]
+    has_public_ips: bool
+
+    @property
+    def code(self) -> str:
+        """The consent to exactly these changes. Its first letter keeps YAML from reading it as a number."""
+        lines = sorted({line_of(omission.change) for omission in self.omissions})
+        return "c" + hashlib.sha256(json.dumps([self.cluster, self.generation, lines]).encode()).hexdigest()[:9]
+
+    def refusals(self, given: object) -> list[str]:
+        """Return the refusal with the whole list, unless there is none or the command line has `given` the code."""
+        codes = _CODE.findall(str(given).lower())
+        if not self.omissions or self.code in codes:
+            return []
+        lines = dict.fromkeys(f"    {self._line(omission)}" for omission in self.omissions)
+        # Another cluster of the run may need the codes that were given.
+        option = f"-e {VARIABLE}={','.join([*codes, self.code])}"
+        return [
+            "\n".join(
+                [
+                    f"cluster '{self.cluster}': these changes would take service away or open something, and no "
+                    "written value asks for them:",
+                    *lines,
+                    "  Restore what is missing, or write the new values, such as `state: absent`, `[]`, `false` or "
+                    "`all`.",
+                    f"  To make exactly these changes, {'use' if codes else 'add'} {option} on the command line.",
+                ]
+            )
+        ]
+
+    def _line(self, omission: Omission) -> str:
+        line = f"{line_of(omission.change)} ({omission.reason})"
+        entry = omission.change.entry
+        if omission.change.after or entry.kind is not Kind.VIP:
+            return line
+        if entry.values.get("public_ip"):
+            return f"{line}. This deletes its public IP for good, unless you have brought that"
+        if self.has_public_ips and entry.values.get("public_ip") is None:
+            return f"{line}. If cloudvip has created a public IP for it, this deletes that for good"
+        return line
+
+    def absent_vips(self, taken: Collection[str]) -> list[dict[str, Any]]:
+        """Return an entry with `state: absent` for each removed VIP, so that its objects in the cloud go too.
+
+        :param taken: the names of the inventory's VIPs
+        """
+        changes = (omission.change for omission in self.omissions)
+        removed = {each.entry.identity: each.entry for each in changes if each.entry.kind is Kind.VIP and not each.key}
+        reserved = {*taken, *(vip.name for vip in removed.values())}
+        spare = (name for number in count(1) if (name := f"old{number}") not in reserved)
+        return [_absent_entry(vip, taken, spare) for vip in removed.values()]
+
+
+def _absent_entry(vip: Entry, taken: Collection[str], spare: Iterator[str]) -> dict[str, Any]:
+    keys = ("address", "prefix", "interface", "subnet_id", "display_name")
+    kept = {key: vip.values[key] for key in keys if vip.values.get(key)}
+    # The VIP's name may have another address now.
+    return {"name": next(spare) if vip.name in taken else vip.name, **kept, "state": "absent"}
