@@ -151,7 +151,6 @@ lint: ruff
 	vermin --no-tips --quiet --target=3.10- --violations --eval-annotations plugins
 	yamllint --strict .
 	ansible-lint --offline
-	antsibull-changelog lint
 	tools/reference.py --check
 	pre-commit validate-config
 	shellcheck tools/bootstrap tools/in-lab tools/opentofu tools/screenshot .ci/run playbooks/files/hetzner-floating-ip roles/pacemaker/files/resume.sh lab/nodes/rootfs/*.sh lab/nodes/enterprise/*.sh

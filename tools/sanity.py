@@ -30,8 +30,8 @@ TOOLS = (CORE, "antsibull-docs==2.28.0", "galaxy-importer==0.4.44")
 REPOSITORY = "https://example.org/cloudvip"
 # ansible-test would download this script from a server that a machine with only a mirror of PyPI cannot reach.
 GET_PIP = HOME / ".ansible/test/cache/get_pip_24_2.py"
-# The package has no plugins/modules/__init__.py, and no .ps1 or .sh file.
-NOT_APPLICABLE = ("empty-init", "pslint", "shellcheck")
+# The package has no changelog fragments, no plugins/modules/__init__.py, and no .ps1 or .sh file.
+NOT_APPLICABLE = ("changelog", "empty-init", "pslint", "shellcheck")
 
 
 def install_tools() -> None:

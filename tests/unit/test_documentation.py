@@ -221,14 +221,17 @@ def test_ansible_doc_shows_each_action_with_its_options():
     assert [name for name in ACTIONS if not pages[name]["doc"]["options"] or name not in pages[name]["examples"]] == []
 
 
-def test_the_changelog_lists_no_internal_plugin():
-    releases = parse_yaml((ROOT / "changelogs/changelog.yaml").read_text())["releases"].values()
-    listed = [
-        ROOT / f"plugins/modules/{each['name']}.py" for release in releases for each in release.get("modules", ())
-    ]
+def test_the_changelog_can_be_read_and_searched_in_a_terminal():
+    lines = (ROOT / "CHANGELOG.md").read_text().splitlines()
 
-    assert [file.stem for file in listed if "Internal to the collection" in file.read_text()] == []
-    assert "(internal" not in (ROOT / "CHANGELOG.md").read_text()
+    assert [line for line in lines if len(line) > 120 or re.search(r"\\|</?[a-z]+[ >]|&#?\w+;", line)] == []
+
+
+def test_each_release_after_the_first_begins_with_its_upgrade_steps():
+    releases = re.findall(r"(?m)^## (\S+).*\n\n(.*)", (ROOT / "CHANGELOG.md").read_text())
+
+    assert parse_yaml((ROOT / "galaxy.yml").read_text())["version"] in dict(releases)
+    assert [version for version, line in releases if not line.startswith("| If you have |")] == ["0.1.0"]
 
 
 @pytest.mark.parametrize("file", ["pyproject.toml", "README.md", "agent/cloudvip/__init__.py"])

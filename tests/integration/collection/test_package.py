@@ -14,7 +14,7 @@ from tests.integration.collection.conftest import Package
 pytestmark = [pytest.mark.slow, pytest.mark.ansible]
 
 EXAMPLES = {("inventory", name) for name in ("prod", "prod-aws", "prod-hetzner", "prod-openstack")}
-WHOLE = {"agent", "terraform", "changelogs", "docs", "meta", "playbooks", "plugins", "roles", "templates"}
+WHOLE = {"agent", "terraform", "docs", "meta", "playbooks", "plugins", "roles", "templates"}
 PAGES = {"CHANGELOG.md", "CONTRIBUTING.md", "LICENSE", "README.md"}
 NEEDS = {"bindep.txt", "requirements.txt", "requirements.yml"}
 OF_GALAXY = {"FILES.json", "MANIFEST.json"}

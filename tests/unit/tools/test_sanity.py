@@ -22,6 +22,7 @@ def test_the_ansible_sanity_ignore_file_is_short_and_each_entry_has_a_reason():
         ("pylint", "<failure>a finding</failure>", "FAILED"),
         ("pylint", "<skipped>No tests applicable.</skipped>", "SKIPPED: No tests applicable."),
         ("yamllint", "<skipped>no libyaml</skipped>", "SKIPPED: no libyaml"),
+        ("changelog", "<skipped>No tests applicable.</skipped>", "not applicable"),
         ("pslint-python-3.11", "<skipped>No tests applicable.</skipped>", "not applicable"),
         ("pslint-python-3.11", "<skipped>no pwsh</skipped>", "SKIPPED: no pwsh"),
     ],
