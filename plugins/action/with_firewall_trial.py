@@ -7,6 +7,7 @@ from typing import Any
 
 from ansible.plugins.action.normal import ActionModule as Normal
 
+from ..module_utils._unexpected import describe
 from ..plugin_utils._agent.shipping import firewall_trial
 
 
@@ -15,5 +16,8 @@ class ActionModule(Normal):
 
     def run(self, tmp: None = None, task_vars: dict[str, Any] | None = None) -> Any:
         """Run the module, and return its result."""
-        self._task.args = {**self._task.args, "code": firewall_trial()}
+        try:
+            self._task.args = {**self._task.args, "code": firewall_trial()}
+        except Exception as error:
+            return {"failed": True, "msg": describe(error)}
         return super().run(tmp, task_vars)

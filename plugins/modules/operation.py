@@ -96,7 +96,7 @@ options:
     elements: str
   model:
     description: The cluster's model, which the role C(node) builds. For V(model_of_leaving),
-      V(plan_teardown).
+      V(plan_former_router), V(plan_teardown).
     type: dict
   is_shown:
     description: Whether to print the plan. For V(plan_teardown).
@@ -107,5 +107,6 @@ EXAMPLES = r"""
 - name: Find out whether the node's owner needs forwarding
   cloudvip.ha.operation:
     step: plan_former_router
+    model: '{{ __node_later_model }}'
     before: '{{ __node_recorded.former_settings }}'
 """

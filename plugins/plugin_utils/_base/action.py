@@ -44,6 +44,8 @@ _PREAMBLE = re.compile(rf"\A.*?(?:{_BEGIN}\r?\n)+", re.DOTALL)
 _OWN_PYTHON = "{{ ansible_playbook_python }}"
 # Seconds between two progress messages of a waiting task.
 _PROGRESS_INTERVAL = 10
+# What `Action.variable` raises for a value that cannot be evaluated, such as one with an undefined variable.
+TemplateError = AnsibleError
 
 
 class SharedVariables(dict[str, Any]):

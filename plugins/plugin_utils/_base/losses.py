@@ -10,7 +10,7 @@ from __future__ import annotations
 from enum import Enum
 
 
-class Loss(Enum):
+class LossKind(Enum):
     """The effect of falling back to a default. A run refuses a missing line unless its loss is harmless."""
 
     HARMLESS = "harmless"
@@ -20,51 +20,51 @@ class Loss(Enum):
 
 
 OF_VIP = {
-    "name": Loss.HARMLESS,
-    "address": Loss.SERVICE,
-    "prefix": Loss.HARMLESS,
-    "group": Loss.SERVICE,
-    "preferred_node": Loss.HARMLESS,
+    "name": LossKind.HARMLESS,
+    "address": LossKind.SERVICE,
+    "prefix": LossKind.HARMLESS,
+    "group": LossKind.SERVICE,
+    "preferred_node": LossKind.HARMLESS,
     # Without the key, a VIP that could be on several interfaces is invalid.
-    "interface": Loss.HARMLESS,
-    "state": Loss.HARMLESS,
-    "id": Loss.SERVICE,
-    "display_name": Loss.HARMLESS,
-    "tags": Loss.HARMLESS,
-    "defined_tags": Loss.HARMLESS,
+    "interface": LossKind.HARMLESS,
+    "state": LossKind.HARMLESS,
+    "id": LossKind.SERVICE,
+    "display_name": LossKind.HARMLESS,
+    "tags": LossKind.HARMLESS,
+    "defined_tags": LossKind.HARMLESS,
     # Without the key, the VIP keeps its public IP.
-    "public_ip": Loss.HARMLESS,
-    "routes": Loss.SERVICE,
-    "ports": Loss.SERVICE,
-    "mtu": Loss.SERVICE,
-    "networks": Loss.SERVICE,
-    "snat": Loss.SERVICE,
-    "isolated": Loss.OPENS,
+    "public_ip": LossKind.HARMLESS,
+    "routes": LossKind.SERVICE,
+    "ports": LossKind.SERVICE,
+    "mtu": LossKind.SERVICE,
+    "networks": LossKind.SERVICE,
+    "snat": LossKind.SERVICE,
+    "isolated": LossKind.OPENS,
     # A POD that moves to `cloudvip_vips` keeps its interfaces.
-    "subnet_id": Loss.HARMLESS,
-    "nsg_ids": Loss.SERVICE,
+    "subnet_id": LossKind.HARMLESS,
+    "nsg_ids": LossKind.SERVICE,
 }
 OF_NETWORK = {
-    "name": Loss.HARMLESS,
-    "destination": Loss.SERVICE,
-    "via": Loss.SERVICE,
-    "mapped_to": Loss.SERVICE,
-    "inbound": Loss.OPENS,
-    "outbound": Loss.OPENS,
+    "name": LossKind.HARMLESS,
+    "destination": LossKind.SERVICE,
+    "via": LossKind.SERVICE,
+    "mapped_to": LossKind.SERVICE,
+    "inbound": LossKind.OPENS,
+    "outbound": LossKind.OPENS,
 }
 OF_SERVICE = {
-    "name": Loss.HARMLESS,
-    "unit": Loss.SERVICE,
-    "agent": Loss.SERVICE,
-    "options": Loss.SERVICE,
-    "group": Loss.SERVICE,
-    "essential": Loss.HARMLESS,
-    "may_run_twice": Loss.HARMLESS,
-    "check": Loss.SERVICE,
-    "test": Loss.HARMLESS,
-    "files": Loss.HARMLESS,
-    "timeouts": Loss.SERVICE,
-    "state": Loss.HARMLESS,
+    "name": LossKind.HARMLESS,
+    "unit": LossKind.SERVICE,
+    "agent": LossKind.SERVICE,
+    "options": LossKind.SERVICE,
+    "group": LossKind.SERVICE,
+    "essential": LossKind.HARMLESS,
+    "may_run_twice": LossKind.HARMLESS,
+    "check": LossKind.SERVICE,
+    "test": LossKind.HARMLESS,
+    "files": LossKind.HARMLESS,
+    "timeouts": LossKind.SERVICE,
+    "state": LossKind.HARMLESS,
 }
 # A run tries each changed check on the nodes first, and refuses one that would cost a holder its VIPs.
 OF_CHECK = dict.fromkeys(
@@ -83,5 +83,5 @@ OF_CHECK = dict.fromkeys(
         "fall",
         "rise",
     ),
-    Loss.HARMLESS,
+    LossKind.HARMLESS,
 )

@@ -13,7 +13,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, fields
 from typing import Any, NamedTuple
 
-from .losses import Loss
+from .losses import LossKind
 
 
 class Setting(NamedTuple):
@@ -30,14 +30,14 @@ class Setting(NamedTuple):
 
     default: Any
     description: str
-    loss: Loss
+    loss: LossKind
     choices: tuple[str, ...] = ()
     has_parser: bool = False
     per_node: bool = False
     needs_site: bool = True
 
 
-def setting(default: Any, description: str, *, loss: Loss, choices: tuple[str, ...] = (), **flags: bool) -> Any:
+def setting(default: Any, description: str, *, loss: LossKind, choices: tuple[str, ...] = (), **flags: bool) -> Any:
     """Return a dataclass field of `Settings` that carries the setting's definition for `TABLE`."""
     row = Setting(default, description, loss, choices, **flags)
     return field(default_factory=lambda: copy.copy(default), metadata={"row": row})
@@ -66,39 +66,46 @@ class Settings:
         "pacemaker",
         "The program that decides which node serves a VIP group: `pacemaker`, `keepalived`, `external` or "
         "`existing_pacemaker`.",
-        loss=Loss.SERVICE,
+        loss=LossKind.SERVICE,
         has_parser=True,
     )
     cloud: str = setting(
         "oci",
         "The cloud in which the cluster runs, V(command) for any other provider, or V(none) for a plain network.",
-        loss=Loss.SERVICE,
+        loss=LossKind.SERVICE,
         has_parser=True,
     )
     command: object = setting(
         "",
         "The absolute path on the controller of the script that moves VIPs.",
-        loss=Loss.HARMLESS,
+        loss=LossKind.HARMLESS,
         has_parser=True,
         needs_site=False,
     )
     command_secrets: object = setting(
-        {}, "The script's environment variables.", loss=Loss.SERVICE, has_parser=True, per_node=True, needs_site=False
+        {},
+        "The script's environment variables.",
+        loss=LossKind.SERVICE,
+        has_parser=True,
+        per_node=True,
+        needs_site=False,
     )
     command_node_id: object = setting(
-        "", "The provider's ID or name of this node.", loss=Loss.SERVICE, has_parser=True, per_node=True
+        "", "The provider's ID or name of this node.", loss=LossKind.SERVICE, has_parser=True, per_node=True
     )
-    command_packages: object = setting([], "The packages that the script needs.", loss=Loss.HARMLESS, has_parser=True)
+    command_packages: object = setting(
+        [], "The packages that the script needs.", loss=LossKind.HARMLESS, has_parser=True
+    )
     command_timeout: object = setting(
-        20, "The seconds that the script may take to claim one VIP.", loss=Loss.SERVICE, has_parser=True
+        20, "The seconds that the script may take to claim one VIP.", loss=LossKind.SERVICE, has_parser=True
     )
     command_rate_limit: object = setting(
-        3600, "The provider's limit of API requests per hour.", loss=Loss.SERVICE, has_parser=True
+        3600, "The provider's limit of API requests per hour.", loss=LossKind.SERVICE, has_parser=True
     )
     profile: str = setting(
         "balanced",
         "How quickly the cluster fails over when a node stops responding.",
-        loss=Loss.SERVICE,
+        loss=LossKind.SERVICE,
         choices=("fast", "balanced", "tolerant"),
     )
     interface: object = setting(
@@ -107,7 +114,7 @@ class Settings:
         "By default, a running cluster keeps its interface. A new one takes that of the default route, or that of a "
         "VIP if there is no default route or the nodes have equal addresses there. In Oracle Cloud, AWS and OpenStack, "
         "it is always the primary interface.",
-        loss=Loss.HARMLESS,
+        loss=LossKind.HARMLESS,
         has_parser=True,
         per_node=True,
     )
@@ -115,32 +122,32 @@ class Settings:
         True,
         "Whether the old holder of a VIP group without services goes on answering for 30 seconds after a planned "
         "stop, which bridges a slow cloud in a planned move.",
-        loss=Loss.HARMLESS,
+        loss=LossKind.HARMLESS,
     )
     give_way: bool = setting(
         True,
         "Whether a holder that cannot serve all of a VIP group moves it to a healthier node, within the limit of "
         "voluntary moves. A holder that dies fails over in any case.",
-        loss=Loss.HARMLESS,
+        loss=LossKind.HARMLESS,
     )
     failback_delay: object = setting(
         0,
         "Seconds for which a group's C(preferred_node) has to be healthy before the group moves back there. V(0) turns "
         "failback off.",
-        loss=Loss.HARMLESS,
+        loss=LossKind.HARMLESS,
         has_parser=True,
     )
     sync_connections: bool = setting(
         False,
         "Whether routers synchronise their connection tracking with conntrackd, so that connections through SNAT or a "
         "stateful firewall survive a failover.",
-        loss=Loss.SERVICE,
+        loss=LossKind.SERVICE,
     )
     log_drops: bool = setting(
         False,
         "Whether routers log the packets that a network's filter, C(isolated) or the check of the source drops, with "
         "the network's name and at a limited rate.",
-        loss=Loss.HARMLESS,
+        loss=LossKind.HARMLESS,
     )
     forwarding: str = setting(
         "auto",
@@ -150,14 +157,14 @@ class Settings:
         "PODs, or with a VIP that has routes, networks, snat or isolated, but V(own) on a node whose rules forward "
         "between the VIPs' interfaces already. It is refused if only a group's VIPs in several subnets suggest "
         "routers, or if it would change what the routers forward now.",
-        loss=Loss.OPENS,
+        loss=LossKind.OPENS,
         choices=("auto", "routed", "all", "own", "none"),
     )
     pods: object = setting(
         [],
         "VIPs for which the playbook attaches VNICs. The same as O(node_vips), and each also has C(subnet_id), the "
         "OCID of its subnet.",
-        loss=Loss.SERVICE,
+        loss=LossKind.SERVICE,
         has_parser=True,
         needs_site=False,
     )
@@ -165,7 +172,7 @@ class Settings:
         [],
         "VIPs that a program such as Terraform has written into the inventory. The cluster has them in addition to "
         "O(node_vips), where an entry with the same name or address replaces a generated one.",
-        loss=Loss.SERVICE,
+        loss=LossKind.SERVICE,
         has_parser=True,
         needs_site=False,
     )
@@ -173,7 +180,7 @@ class Settings:
         [],
         "PODs that a program has written into the inventory, in addition to O(node_pods), where an entry with the "
         "same name or address replaces a generated one.",
-        loss=Loss.SERVICE,
+        loss=LossKind.SERVICE,
         has_parser=True,
         needs_site=False,
     )
@@ -182,7 +189,7 @@ class Settings:
         "How the cluster fences (powers off) an unresponsive node. V(none) is for clusters that serve only VIPs. "
         "With V(oci), V(openstack) or V(aws), the other nodes stop its instance in that cloud. "
         "With V(devices), they run a fence agent of the distribution, see O(node_fence_device).",
-        loss=Loss.SERVICE,
+        loss=LossKind.SERVICE,
         has_parser=True,
     )
     fence_device: object = setting(
@@ -190,7 +197,7 @@ class Settings:
         "The fence device of this node, with C(cloudvip_fencing=devices). C(agent) is a fence agent, such as "
         "C(fence_ipmilan), and C(options) are its parameters. Set C(cloudvip_fence_device) in the inventory, so that "
         "each node has its own.",
-        loss=Loss.SERVICE,
+        loss=LossKind.SERVICE,
         has_parser=True,
         per_node=True,
     )
@@ -198,7 +205,7 @@ class Settings:
         "",
         "The cloud in C(clouds.yaml) with the application credential with which the nodes fence each other. "
         "Only with C(cloudvip_fencing=openstack), which needs it.",
-        loss=Loss.HARMLESS,
+        loss=LossKind.HARMLESS,
         has_parser=True,
         needs_site=False,
     )
@@ -207,7 +214,7 @@ class Settings:
         "A defined tag that the instances of all nodes have, as C(NAMESPACE.KEY=VALUE). The nodes may then stop "
         "only instances with this tag. Oracle's documentation says that a tag cannot limit this permission. A "
         "compartment for the cluster alone, with C(cloudvip_fencing_scope=compartment), is the sure way.",
-        loss=Loss.OPENS,
+        loss=LossKind.OPENS,
         has_parser=True,
     )
     fencing_scope: str = setting(
@@ -215,7 +222,7 @@ class Settings:
         "The machines that fencing may permit a node to stop. A run refuses a permission that goes further. In Oracle "
         "Cloud, fencing without a tag needs V(compartment), or V(tenancy) in the root compartment. In OpenStack, a "
         "credential for all servers needs V(project).",
-        loss=Loss.HARMLESS,
+        loss=LossKind.HARMLESS,
         choices=("nodes", "compartment", "tenancy", "project"),
         needs_site=False,
         has_parser=True,
@@ -224,7 +231,7 @@ class Settings:
         "",
         "A host of the inventory, outside of the cluster, that runs corosync-qnetd and decides which half keeps "
         "quorum in an even split. Only for clusters with an even number of nodes.",
-        loss=Loss.SERVICE,
+        loss=LossKind.SERVICE,
         has_parser=True,
     )
     elector: object = setting(
@@ -233,7 +240,7 @@ class Settings:
         "anything else on the others. It has to name the node itself, so each node may have its own. The "
         "default is Patroni's; in a standby cluster, use C(/leader) in place of C(/primary). Empty if your own "
         "program calls C(cloudvip claim) and C(cloudvip release) on the nodes.",
-        loss=Loss.SERVICE,
+        loss=LossKind.SERVICE,
         has_parser=True,
         per_node=True,
     )
@@ -242,7 +249,7 @@ class Settings:
         "For an elector with https. C(cafile) is the CA bundle that verifies it, by default the system's. "
         "C(certfile) and C(keyfile) are a client certificate. All three are paths on the nodes. C(server_name) is the "
         "name in its certificate, if that is not the host of the URL. Each node may have its own.",
-        loss=Loss.SERVICE,
+        loss=LossKind.SERVICE,
         has_parser=True,
         per_node=True,
     )
@@ -254,7 +261,7 @@ class Settings:
         "executable. C(script) needs C(command), an absolute path with arguments. It runs without a shell. All have "
         "C(interval), 2 seconds by default, and C(timeout), 1 second by default. C(fall) and C(rise), 2 by default, "
         "say how often in a row a check must fail or pass to count.",
-        loss=Loss.SERVICE,
+        loss=LossKind.SERVICE,
         has_parser=True,
     )
     notify: object = setting(
@@ -264,7 +271,7 @@ class Settings:
         "the events, some of C(moved), C(released), C(let_go), C(stayed), C(flapping), C(taken), C(missing), "
         "C(restored), C(lost), C(left), C(fenced), C(returned), C(maintenance_on) and C(maintenance_off). By default "
         "all but C(released), C(let_go) and the last two.",
-        loss=Loss.HARMLESS,
+        loss=LossKind.HARMLESS,
         has_parser=True,
         needs_site=False,
     )
@@ -277,7 +284,7 @@ class Settings:
         "when a lost holder is off, unless it has C(may_run_twice=true). A unit may have a C(check), a "
         "health check that counts only where the service runs. C(test) is a command that shows whether the "
         "service could start on a standby. C(files) must be equal on all nodes. An agent may have C(timeouts).",
-        loss=Loss.SERVICE,
+        loss=LossKind.SERVICE,
         has_parser=True,
         needs_site=False,
     )
@@ -286,7 +293,7 @@ class Settings:
         "For each VIP group by name, the id of its virtual router, 1 to 255. Needed only if another router in the "
         "subnet already uses the id that follows from the names of cluster and group. Only for the engine "
         "keepalived.",
-        loss=Loss.SERVICE,
+        loss=LossKind.SERVICE,
         has_parser=True,
         needs_site=False,
     )

@@ -12,6 +12,7 @@ from typing import Any
 from .._agent.bindings import vip_interfaces
 from .._base.action import Action
 from .._base.problems import RefusalError
+from .._base.types import Model
 
 # The role's forwarding.yml deletes this table when the node becomes a router again.
 _TABLE = "ip cloudvip_apart"
@@ -26,7 +27,7 @@ command -v nft >/dev/null && echo {_NFT}
 """
 
 
-def stop_command(task: Action, was_on: bool) -> list[str]:
+def stop_command(task: Action, model: Model, was_on: bool) -> list[str]:
     """Return the command that ends the forwarding that only cloudvip has wanted; empty if there is none.
 
     :param was_on: whether the node forwarded before it became a router
@@ -36,7 +37,7 @@ def stop_command(task: Action, was_on: bool) -> list[str]:
     found = rest.split()
     fact = task.variables["ansible_facts"].get("cloudvip_vnic", {})
     ports = [each["interface"] for each in fact.get("vnics", ()) if each["interface"]]
-    routed = {*ports[:1], *vip_interfaces(task.variable("node_model"), task.node)}
+    routed = {*ports[:1], *vip_interfaces(model, task.node)}
     routed.update((fact.get("site") or {}).get("interfaces", ()))
     guests = _guests(json.loads(links), ports) - routed
     if _OWN_SETTING in found:

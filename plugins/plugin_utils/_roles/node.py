@@ -9,6 +9,7 @@ from typing import Any
 
 from .._agent import network
 from .._base.action import Action
+from .._base.types import Model
 from .._clouds import cloud_of
 from .._engines import engine_of
 from . import former_router
@@ -61,9 +62,9 @@ def plan_for(found: Collection[str], needs_ocid: bool, time_server: str) -> dict
     }
 
 
-def plan_former_router(task: Action, *, before: dict[str, str]) -> Result:
+def plan_former_router(task: Action, *, model: Model, before: dict[str, str]) -> Result:
     """Return the `command` by which a node that is no longer a router stops forwarding, or an empty list.
 
     :param before: the kernel's settings from before the node became a router
     """
-    return {"command": former_router.stop_command(task, was_on=before["net.ipv4.ip_forward"] == "1")}
+    return {"command": former_router.stop_command(task, model, was_on=before["net.ipv4.ip_forward"] == "1")}

@@ -9,10 +9,8 @@ from dataclasses import replace
 from functools import cached_property, partial
 from typing import Any
 
-from ansible.errors import AnsibleError
-
 from .._agent.site import agent_fingerprint, former_names
-from .._base.action import Action
+from .._base.action import Action, TemplateError
 from .._base.problems import RefusalError, length_problems, renamed_cluster
 from .._base.sealing import sealed_model
 from .._base.settings import TABLE, Settings
@@ -130,7 +128,7 @@ class ClusterInputs:
         stored = review.stored_model(self.name, facts)
         try:
             reviewed = self._review(self.settings(_ONLY_FOR_NODES, facts=facts, predicted=True))
-        except AnsibleError:
+        except TemplateError:
             if stored is None:
                 raise
             reviewed = {}
@@ -165,7 +163,7 @@ class ClusterInputs:
             # Evaluate the inventory's variable, because the role's default would hide an undefined one in it.
             self._task.variable(f"cloudvip_{name}")
             settings = self.settings([other for other in _ONLY_FOR_NODES if other != name])
-        except AnsibleError:
+        except TemplateError:
             return [f"cloudvip_{name} cannot be evaluated"]
         return [problem for problem in self._review(settings)["problems"] if problem.startswith(f"cloudvip_{name}")]
 

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from itertools import count
 from typing import Any
 
-from .entries import Entry, Kind
+from .entries import Kind, ModelEntry
 from .omissions import Omission
 from .wording import line_of
 
@@ -83,7 +83,7 @@ class ConsentRequest:
         return [_absent_entry(vip, taken, spare) for vip in removed.values()]
 
 
-def _absent_entry(vip: Entry, taken: Collection[str], spare: Iterator[str]) -> dict[str, Any]:
+def _absent_entry(vip: ModelEntry, taken: Collection[str], spare: Iterator[str]) -> dict[str, Any]:
     keys = ("address", "prefix", "interface", "subnet_id", "display_name")
     kept = {key: vip.values[key] for key in keys if vip.values.get(key)}
     # The VIP's name may have another address now.

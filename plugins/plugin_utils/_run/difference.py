@@ -12,21 +12,21 @@ from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from ipaddress import IPv4Network
 from typing import Any, NamedTuple
 
-from .._base.losses import Loss
+from .._base.losses import LossKind
 from .._base.types import Model
 from .._model.applied import applied_form
-from .entries import IMPLIED, LOSSES, Entry, Kind, entries_of
+from .entries import IMPLIED, LOSSES, Kind, ModelEntry, entries_of
 
 
 class Change(NamedTuple):
     """An entry that is added (`before` is None) or removed (`after` is None), or whose `key` gets another value."""
 
-    before: Entry | None
-    after: Entry | None
+    before: ModelEntry | None
+    after: ModelEntry | None
     key: str = ""
 
     @property
-    def entry(self) -> Entry:
+    def entry(self) -> ModelEntry:
         """The wanted entry, or else the removed one."""
         entry = self.after or self.before
         assert entry is not None
@@ -43,16 +43,16 @@ class Change(NamedTuple):
         return self.entry.values[self.key]
 
     @property
-    def loss(self) -> Loss:
+    def loss(self) -> LossKind:
         """What the change would cost if nobody had meant it."""
         if self.key:
             return LOSSES[self.entry.kind][self.key]
-        return Loss.HARMLESS if self.after else Loss.SERVICE
+        return LossKind.HARMLESS if self.after else LossKind.SERVICE
 
 
-Pair = tuple[Entry, Entry]
+Pair = tuple[ModelEntry, ModelEntry]
 # The values by which an entry is recognised after its identity has changed, in the order in which they are tried.
-_OTHER_IDENTITIES: dict[Kind, tuple[Callable[[Entry], Hashable], ...]] = {
+_OTHER_IDENTITIES: dict[Kind, tuple[Callable[[ModelEntry], Hashable], ...]] = {
     Kind.NETWORK: (
         lambda entry: (entry.values["name"], entry.values["destination"]),
         lambda entry: entry.values["name"],
@@ -82,7 +82,7 @@ def kept_services(applied: Model, wanted: Model) -> dict[str, str]:
     return {after.name: before.name for before, after in _pairs(old, new)}
 
 
-def _wanted_entries(model: Model) -> list[Entry]:
+def _wanted_entries(model: Model) -> list[ModelEntry]:
     new_pods: Model = {
         "unattached": model.get("unattached", []),
         "unattached_subnets": model.get("unattached_subnets", []),
@@ -93,10 +93,10 @@ def _wanted_entries(model: Model) -> list[Entry]:
 def _rank(change: Change) -> int:
     if not change.key:
         return 3 if change.after else 0
-    return 2 if change.loss is Loss.HARMLESS else 1
+    return 2 if change.loss is LossKind.HARMLESS else 1
 
 
-def _changes(old: list[Entry], new: list[Entry]) -> Iterator[Change]:
+def _changes(old: list[ModelEntry], new: list[ModelEntry]) -> Iterator[Change]:
     """Yield the changes between the entries of one kind."""
     pairs = _pairs(old, new)
     for before, after in pairs:
@@ -111,7 +111,7 @@ def _changes(old: list[Entry], new: list[Entry]) -> Iterator[Change]:
             yield from _changed_values(after._replace(values=dict(IMPLIED[after.kind])), after)
 
 
-def _changed_values(before: Entry, after: Entry) -> Iterator[Change]:
+def _changed_values(before: ModelEntry, after: ModelEntry) -> Iterator[Change]:
     if before.values == after.values:
         return
     for key, value in after.values.items():
@@ -132,7 +132,7 @@ def by_content(items: Sequence[Any]) -> dict[str, Any]:
     return {repr(sorted(item.items()) if isinstance(item, Mapping) else item): item for item in items}
 
 
-def _pairs(old: list[Entry], new: list[Entry]) -> list[Pair]:
+def _pairs(old: list[ModelEntry], new: list[ModelEntry]) -> list[Pair]:
     """Return each applied entry with the wanted entry that it becomes."""
     if not old or not new:
         return []
@@ -145,24 +145,26 @@ def _pairs(old: list[Entry], new: list[Entry]) -> list[Pair]:
     return pairs
 
 
-def _identity(entry: Entry) -> Hashable:
+def _identity(entry: ModelEntry) -> Hashable:
     return entry.identity
 
 
-def _unpaired(entries: Sequence[Entry], paired: Sequence[Entry]) -> list[Entry]:
+def _unpaired(entries: Sequence[ModelEntry], paired: Sequence[ModelEntry]) -> list[ModelEntry]:
     taken = {entry.identity for entry in paired}
     return [entry for entry in entries if entry.identity not in taken]
 
 
-def _unique_matches(old: list[Entry], new: list[Entry], identify: Callable[[Entry], Hashable]) -> list[Pair]:
-    sides: defaultdict[Hashable, tuple[list[Entry], list[Entry]]] = defaultdict(lambda: ([], []))
+def _unique_matches(
+    old: list[ModelEntry], new: list[ModelEntry], identify: Callable[[ModelEntry], Hashable]
+) -> list[Pair]:
+    sides: defaultdict[Hashable, tuple[list[ModelEntry], list[ModelEntry]]] = defaultdict(lambda: ([], []))
     for side, entries in enumerate((old, new)):
         for entry in entries:
             sides[identify(entry)][side].append(entry)
     return [(before[0], after[0]) for before, after in sides.values() if len(before) == len(after) == 1]
 
 
-def _overlapping(old: list[Entry], new: list[Entry], pairs: list[Pair]) -> list[Pair]:
+def _overlapping(old: list[ModelEntry], new: list[ModelEntry], pairs: list[Pair]) -> list[Pair]:
     """Return the further pairs of networks that share hosts, because a network is split, merged, moved or renamed."""
     settled = [pair for pair in pairs if pair[0].identity == pair[1].identity]
     known = {(before.identity, after.identity) for before, after in pairs}
@@ -185,7 +187,7 @@ class _Hosts(NamedTuple):
         return _intersect(self.known_as, other.known_as) or (self.vip == other.vip and _intersect(self.own, other.own))
 
 
-def _hosts(network: Entry) -> _Hosts:
+def _hosts(network: ModelEntry) -> _Hosts:
     values = network.values
     return _Hosts(
         values["VIP"], _numbers(values["destination"]), _numbers(values["mapped_to"] or values["destination"])

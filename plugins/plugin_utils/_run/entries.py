@@ -11,7 +11,7 @@ from ipaddress import ip_network
 from typing import Any, NamedTuple
 
 from .._base import losses
-from .._base.losses import Loss
+from .._base.losses import LossKind
 from .._base.settings import TABLE
 from .._base.types import Model, ModelSubnet, ModelVip
 from .._clouds import cloud_of
@@ -33,7 +33,7 @@ class Kind(Enum):
     CHECK = "health check"
 
 
-class Entry(NamedTuple):
+class ModelEntry(NamedTuple):
     """One thing in a model.
 
     :param identity: what stays when the thing is renamed, such as a VIP's address
@@ -48,13 +48,13 @@ class Entry(NamedTuple):
 
 _OF_SETTINGS = {name: row.loss for name, row in TABLE.items()}
 # The loss of each key. The keys that no inventory has follow from others: a value is named, but nobody can omit it.
-LOSSES: Mapping[Kind, Mapping[str, Loss]] = {
-    Kind.CLUSTER: {**_OF_SETTINGS, "router": Loss.SERVICE, "order": Loss.HARMLESS},
-    Kind.NODE: {**_OF_SETTINGS, "address": Loss.HARMLESS, "instance": Loss.HARMLESS},
+LOSSES: Mapping[Kind, Mapping[str, LossKind]] = {
+    Kind.CLUSTER: {**_OF_SETTINGS, "router": LossKind.SERVICE, "order": LossKind.HARMLESS},
+    Kind.NODE: {**_OF_SETTINGS, "address": LossKind.HARMLESS, "instance": LossKind.HARMLESS},
     Kind.GROUP: losses.OF_VIP,
     Kind.VIP: losses.OF_VIP,
     Kind.SUBNET: losses.OF_VIP,
-    Kind.NETWORK: {**losses.OF_NETWORK, "VIP": Loss.HARMLESS},
+    Kind.NETWORK: {**losses.OF_NETWORK, "VIP": LossKind.HARMLESS},
     Kind.SERVICE: losses.OF_SERVICE,
     Kind.CHECK: losses.OF_CHECK,
 }
@@ -94,7 +94,7 @@ _READERS: Mapping[str, Callable[[Model, str], object]] = {
 }
 
 
-def entries_of(model: Model) -> list[Entry]:
+def entries_of(model: Model) -> list[ModelEntry]:
     """Return the entries of a model in its applied form. PODs without interfaces count as present."""
     vips = [*(vip for group in model["groups"] for vip in group["vips"]), *model.get("unattached", ())]
     subnets = [*model.get("routing", {}).get("subnets", ()), *model.get("unattached_subnets", ())]
@@ -135,33 +135,35 @@ def _settings(model: Model, node: str) -> dict[str, Any]:
     return values
 
 
-def _cluster(model: Model) -> Entry:
+def _cluster(model: Model) -> ModelEntry:
     order = [service["unit"] or service["name"] for service in model.get("services", ())]
-    return Entry(Kind.CLUSTER, "", "", {**_settings(model, ""), "router": model.get("router", False), "order": order})
+    return ModelEntry(
+        Kind.CLUSTER, "", "", {**_settings(model, ""), "router": model.get("router", False), "order": order}
+    )
 
 
-def _node(model: Model, node: str) -> Entry:
+def _node(model: Model, node: str) -> ModelEntry:
     values = {**_settings(model, node), "address": model["addresses"][node]}
     if "instances" in model:
         values["instance"] = model["instances"][node]
-    return Entry(Kind.NODE, node, node, values)
+    return ModelEntry(Kind.NODE, node, node, values)
 
 
-def _group(group: Mapping[str, Any]) -> Entry:
-    return Entry(Kind.GROUP, group["name"], group["name"], {"preferred_node": group.get("preferred_node")})
+def _group(group: Mapping[str, Any]) -> ModelEntry:
+    return ModelEntry(Kind.GROUP, group["name"], group["name"], {"preferred_node": group.get("preferred_node")})
 
 
-def _vip(model: Model, vip: ModelVip) -> Entry:
+def _vip(model: Model, vip: ModelVip) -> ModelEntry:
     keys = ("name", "address", "prefix", "group", "interface", "id", "public_ip", "mtu", "subnet_id")
     values: dict[str, Any] = {key: vip.get(key) for key in keys}
     values |= {key: vip.get(key, []) for key in ("routes", "ports", "nsg_ids")}
     values |= {key: vip.get(key, {}) for key in ("tags", "defined_tags")}
     is_default = vip.get("display_name") == f"{model.get('cluster')}-{vip['name']}"
     values["display_name"] = None if is_default else vip.get("display_name")
-    return Entry(Kind.VIP, vip["address"], vip["name"], values)
+    return ModelEntry(Kind.VIP, vip["address"], vip["name"], values)
 
 
-def _subnets(vips: list[ModelVip], subnets: list[ModelSubnet]) -> Iterator[Entry]:
+def _subnets(vips: list[ModelVip], subnets: list[ModelSubnet]) -> Iterator[ModelEntry]:
     """Yield the VIPs' subnets. One VIP's `snat` or `isolated` affects all of its subnet."""
     places = {vip["address"]: subnet_of(vip) for vip in vips}
     values = {place: dict(IMPLIED[Kind.SUBNET]) for place in places.values()}
@@ -169,10 +171,10 @@ def _subnets(vips: list[ModelVip], subnets: list[ModelSubnet]) -> Iterator[Entry
         own = values[places[subnet["vip"]]]
         own["snat"] = subnet["vip"] if subnet["snat"] else own["snat"]
         own["isolated"] = subnet["isolated"] or own["isolated"]
-    return (Entry(Kind.SUBNET, place, place, own) for place, own in values.items())
+    return (ModelEntry(Kind.SUBNET, place, place, own) for place, own in values.items())
 
 
-def _networks(subnets: list[ModelSubnet]) -> Iterator[Entry]:
+def _networks(subnets: list[ModelSubnet]) -> Iterator[ModelEntry]:
     networks = networks_of(subnets)
     counts = Counter(network["name"] for _vip, network in networks)
     for vip, network in networks:
@@ -180,14 +182,14 @@ def _networks(subnets: list[ModelSubnet]) -> Iterator[Entry]:
         values |= {"inbound": ALL, "outbound": ALL, **network}
         name, destination = network["name"], network["destination"]
         title = name if counts[name] == 1 else f"{name} ({destination})"
-        yield Entry(Kind.NETWORK, f"{vip} {destination}", title, values)
+        yield ModelEntry(Kind.NETWORK, f"{vip} {destination}", title, values)
 
 
-def _service(service: Mapping[str, Any]) -> Entry:
+def _service(service: Mapping[str, Any]) -> ModelEntry:
     values = {key: service.get(key) for key in losses.OF_SERVICE if key != "state"}
     values["may_run_twice"] = bool(values["may_run_twice"])
-    return Entry(Kind.SERVICE, service["unit"] or service["name"], service["name"], values)
+    return ModelEntry(Kind.SERVICE, service["unit"] or service["name"], service["name"], values)
 
 
-def _check(check: Mapping[str, Any]) -> Entry:
-    return Entry(Kind.CHECK, check["name"], check["name"], {key: check.get(key) for key in losses.OF_CHECK})
+def _check(check: Mapping[str, Any]) -> ModelEntry:
+    return ModelEntry(Kind.CHECK, check["name"], check["name"], {key: check.get(key) for key in losses.OF_CHECK})

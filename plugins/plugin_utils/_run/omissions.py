@@ -14,7 +14,7 @@ from functools import cached_property
 from ipaddress import ip_network
 from typing import Any, NamedTuple, cast
 
-from .._base.losses import Loss
+from .._base.losses import LossKind
 from .._base.problems import Problems, read_entries
 from .._base.settings import TABLE, Settings
 from .._base.types import Model
@@ -23,7 +23,7 @@ from .._model.open_ports import read_port_range
 from .._model.services import service_entries
 from .._model.vips import VipEntry, parse_vips
 from .difference import Change, difference
-from .entries import Entry, Kind
+from .entries import Kind, ModelEntry
 
 # The number of networks that one run removes without consent. A generated list may lose any number by accident.
 MOST_REMOVED_NETWORKS = 5
@@ -61,14 +61,14 @@ class Inventory:
 
     @cached_property
     def networks(self) -> dict[str, Mapping[str, Any]]:
-        """The keys of each network, by its identity as an `Entry`."""
+        """The keys of each network, by its identity as an `ModelEntry`."""
         return {
             f"{address} {network.destination}": network.raw
             for address, vip in self.vips.items()
             for network in vip.router_settings.networks
         }
 
-    def keys_of(self, entry: Entry) -> Mapping[str, Any]:
+    def keys_of(self, entry: ModelEntry) -> Mapping[str, Any]:
         """Return the keys that the user has written for a VIP, a network or a service."""
         if entry.kind is Kind.VIP:
             return self.vips[entry.identity].raw
@@ -91,7 +91,7 @@ def omissions(applied: Model, wanted: Model, inventory: Inventory) -> list[Omiss
     """Return the changes from the applied model to the wanted one that need the user's consent."""
     changes = difference(applied, wanted)
     judge = _Judge(applied, wanted, inventory, changes)
-    found = (Omission(change, judge.reason(change)) for change in changes if change.loss is not Loss.HARMLESS)
+    found = (Omission(change, judge.reason(change)) for change in changes if change.loss is not LossKind.HARMLESS)
     return [omission for omission in found if omission.reason]
 
 
@@ -122,14 +122,14 @@ class _Judge:
             return self._changed_subnet(change)
         return self._changed_key(change)
 
-    def _removed_vip(self, vip: Entry) -> str:
+    def _removed_vip(self, vip: ModelEntry) -> str:
         # The cloud may have given the address of a deleted VIP to a new node. No entry can name it then.
         of_nodes = {port["private_ip"] for member in self.wanted["members"].values() for port in member["vnics"]}
         if vip.identity in {*self.inventory.vips, *self.inventory.generated, *of_nodes}:
             return ""
         return "no entry has this address"
 
-    def _removed_network(self, network: Entry) -> str:
+    def _removed_network(self, network: ModelEntry) -> str:
         vip = self.inventory.vips.get(network.values["VIP"])
         if vip is None:
             return "its VIP is missing" if self._is_vip_missing(network.values["VIP"]) else ""
@@ -142,7 +142,7 @@ class _Judge:
         return ""
 
     def _is_vip_missing(self, address: str) -> bool:
-        return bool(self._removed_vip(Entry(Kind.VIP, address, "", {})))
+        return bool(self._removed_vip(ModelEntry(Kind.VIP, address, "", {})))
 
     def _loses_all_networks(self, vip: VipEntry) -> bool:
         """Return whether the user has written that the VIP is to have no networks."""
@@ -155,10 +155,10 @@ class _Judge:
         vips = (self.inventory.vips.get(network.values["VIP"]) for network in removed)
         return sum(1 for vip in vips if vip and not self._loses_all_networks(vip))
 
-    def _removed_service(self, service: Entry) -> str:
+    def _removed_service(self, service: ModelEntry) -> str:
         return "" if service.identity in self.wanted.get("absent_services", ()) else "cloudvip_services lacks it"
 
-    def _removed_check(self, _check: Entry) -> str:
+    def _removed_check(self, _check: ModelEntry) -> str:
         return self._unset("checks", self.wanted["nodes"][0])
 
     def _unset(self, name: str, node: str) -> str:

@@ -13,7 +13,7 @@ from .._base.values import format_value
 from .._model.filters import EVERYONE, PEER_KEYS
 from .._model.vips import DEFAULT_GROUP
 from .difference import Change, by_content
-from .entries import Entry, Kind
+from .entries import Kind, ModelEntry
 
 # If two lists have more items in common, these are only counted.
 _MOST_UNCHANGED = 8
@@ -40,7 +40,7 @@ def _key_name(change: Change) -> str:
     return f"cloudvip_{change.key}" if is_setting else _WORDS.get(change.key, change.key)
 
 
-def _all_values(entry: Entry) -> str:
+def _all_values(entry: ModelEntry) -> str:
     values = dict(entry.values)
     values.pop("name", None)
     if entry.kind is Kind.VIP:

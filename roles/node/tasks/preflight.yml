@@ -6,7 +6,7 @@
     cluster: "{{ node_cluster }}"
     nodes: "{{ node_nodes }}"
     absent: "{{ node_absent_nodes }}"
-    with_settings: "{{ node_applies_settings }}"
+    with_settings: "{{ node_applies_settings | bool }}"
   # An inventory error stops the run for all clusters, whereas an unreachable node stops only its own cluster.
   any_errors_fatal: true
 

@@ -15,7 +15,7 @@
 - name: Remove | End the forwarding of a router
   ansible.builtin.include_tasks: former_router.yml
   vars:
-    node_model: {groups: []}
+    __node_later_model: {groups: []}
   when: __node_forwards.rc == 0
 
 - name: Remove | Delete the role's configuration files for sysctls and automatic updates

@@ -52,7 +52,7 @@ class Collection:
         code = (
             f"def act(self, *_, **__):\n    {statement}\nActionModule.act, ActionModule.spec = act, lambda self: {{}}"
         )
-        return self.add(f"plugins/action/{name}.py", f"{code}\nwith_own_python = act")
+        return self.add(f"plugins/action/{name}.py", f"{code}\nwith_own_python = firewall_trial = act")
 
     def play(self, tasks, *arguments):
         play = [{"hosts": "all", "gather_facts": False, "tasks": tasks}]

@@ -51,7 +51,7 @@ def change(name: str, **more: object) -> dict[str, object]:
 SITE = yaml.safe_load((ROOT / "playbooks/site.yml").read_text())
 LISTED = [
     "web: new cluster of a, b with the engine pacemaker",
-    "web: VIP web added: address 192.0.2.50/24",
+    "web: VIP shop added: address 192.0.2.50/24",
     "web: cloud: add the private IP 192.0.2.50",
     "web: a, b: write /etc/both",
     "web: b: restart b.service",
@@ -63,7 +63,7 @@ def site(*more: dict[str, object], broken: str = "") -> tuple[Playbook, Inventor
     own = "{{ ['write /etc/both'] + (['restart b.service'] if inventory_hostname == 'b' else []) }}"
     survey = {"work": {"node": ["why"]}, "outdated": [], "needs_full_path": True, "changes": own}
     web = {
-        "cloudvip_model": {**MODEL, "cloud": "oci", "checks": []},
+        "cloudvip_model": {**MODEL, "cloud": "oci", "checks": [], "profile": "balanced", "forwarding": "routed"},
         "__run_survey": survey,
         "oci_changes": ["cloud: add the private IP 192.0.2.50"],
     }
