@@ -56,7 +56,7 @@ OWN_WORDS = {
     "elector_tls": "mapping | `{}` | `cafile`, `certfile`, `keyfile` and `server_name` for [that URL](external.md).",
     "fence_device": "mapping | `{}` | `agent` and `options` of this node's [fence device](fencing.md#fence-devices).",
     "fencing": "str | `none` | How a silent node is [fenced](fencing.md): `oci`, `openstack`, `aws` or `devices`.",
-    "fencing_tag": "str | `''` | `NAMESPACE.KEY=VALUE`, a tag that [limits fencing](permissions.md#fencing) in OCI.",
+    "fencing_tag": "str | `''` | `NAMESPACE.KEY=VALUE`, a tag that [may not work](oracle.md#fencing) for fencing.",
     "forwarding": "str | `auto` | What is [forwarded](routers.md#what-the-firewall-forwards): `routed`, `all`, "
     "`own`, `none`. Required if only VIPs in several subnets suggest routers.",
     "generated_pods": "list | `[]` | PODs from [Terraform](terraform.md#add-a-vip), in addition to `cloudvip_pods`.",
@@ -65,7 +65,7 @@ OWN_WORDS = {
     "linger": "bool | `true` | Whether the old holder [lingers](moves.md#the-old-holder-lingers) after a planned move.",
     "notify": "list | `[]` | [Hooks](#hooks) that are called when VIPs have moved.",
     "oci_cli": "bool | `false` | Whether to install [Oracle's CLI](../roles/oci_cli/README.md) on the nodes.",
-    "oci_whole_verbs": "bool | `false` | Whether to grant [whole verbs](permissions.md#when-a-node-is-refused).",
+    "oci_whole_verbs": "bool | `false` | Whether to grant [whole verbs](oracle.md#when-a-node-is-refused).",
     "openstack_access_rules": "bool | `true` | Whether the credential for fencing must have access rules.",
     "pods": "list | `[]` | [VIPs](#vips-and-pods) for which the playbook attaches VNICs.",
     "quorum_device": "str | `''` | The inventory host that is the [quorum device](operations.md#add-a-quorum-device).",
@@ -94,7 +94,7 @@ VIP = {
     "snat": "bool | `false` | Whether packets forwarded into the subnet get the VIP as their source.",
     "isolated": "bool | `false` | Whether traffic to other isolated subnets is blocked.",
     "subnet_id": "str | | The OCID of the subnet. Required in `cloudvip_pods`, and only known there.",
-    "nsg_ids": "list | `[]` | Security groups for the VNICs of a [POD](inventory.md#pods). Only in `cloudvip_pods`.",
+    "nsg_ids": "list | `[]` | Security groups for the VNICs of a [POD](routers.md#add-a-pod). Only in `cloudvip_pods`.",
 }
 ROUTE = {
     "route_table_id": "str | *required* | The ID of a route table.",
@@ -125,7 +125,7 @@ SERVICE = {
     "agent": "str | | An OCF agent, in place of `unit`. It needs Pacemaker and fencing.",
     "options": "mapping | `{}` | The parameters of the agent.",
     "group": "str | `main` | The VIP group that it follows.",
-    "state": "str | `present` | `absent` [removes the service](services.md#remove-a-service).",
+    "state": "str | `present` | `absent` [removes the service](services.md#add-or-remove-a-service).",
     "essential": "bool | `true` | With `false`, the VIPs stay where they are when the service fails.",
     "may_run_twice": "bool | `false` | With `true`, the service does not wait until a lost holder is fenced.",
     "check": "mapping | | A health check of the unit, without `name`, `group`, `interval` and `rise`.",
@@ -364,8 +364,8 @@ def reference(roles: list[Path]) -> str:
             "Some take variables with `-e`: [`cloudvip_break_lock`](operations.md#the-lock), "
             "[`cloudvip_confirm`](operations.md#a-line-is-missing), "
             "[`move_to`, `move_group` and `move_force`](moves.md#move-a-group), "
-            "[`cloudvip_removed_node`](operations.md#remove-a-node), [`maintenance_*`](operations.md#maintenance), "
-            "[`cloudvip_teardown`](operations.md#remove-a-cluster), [`drill_*`](operations.md#try-a-failover) "
+            "[`cloudvip_removed_node`](operations.md#remove-a-node), [`maintenance_*`](maintenance.md#maintenance), "
+            "[`cloudvip_teardown`](operations.md#remove-a-cluster), [`drill_*`](maintenance.md#try-a-failover) "
             "and [`report_*`](diagnosis.md#report-a-bug).",
             "",
             "## Roles and modules",

@@ -46,8 +46,8 @@ def table(head: tuple[str, ...], rows: Iterable[Iterable[str]]) -> list[str]:
     return [lines[0], "|" + "---|" * len(head), *lines[1:]]
 
 
-def permissions(page: Path) -> str:
-    """Return the page about permissions. Exits if a feature's policy differs from what its API calls need."""
+def oracle(page: Path) -> str:
+    """Return the page about Oracle Cloud. Exits if a feature's policy differs from what its API calls need."""
     oci = "ansible_collections.cloudvip.ha.plugins.module_utils._oci"
     needs, policy = source(f"{oci}.errors").PERMISSIONS, source(f"{oci}.permissions")
     parts = {}
@@ -58,7 +58,7 @@ def permissions(page: Path) -> str:
             sys.exit(f"the policy for {feature} grants {sorted(granted)}, but its calls need {sorted(needed)}")
         statements = policy.statements("GROUP", "COMPARTMENT", {feature})
         parts[f"the statements for {feature}"] = [f"    {statement}" for statement in statements]
-    return filled(page, {**parts, **_controller_in_oci(), **_controller_in_openstack()})
+    return filled(page, {**parts, **_controller_in_oci()})
 
 
 def _cases(cases: Iterable[Any], head: str) -> list[str]:
@@ -93,6 +93,11 @@ def _controller_in_openstack() -> dict[str, list[str]]:
     }
 
 
+def openstack(page: Path) -> str:
+    """The page about OpenStack, with the controller's access rules."""
+    return filled(page, _controller_in_openstack())
+
+
 def aws(page: Path) -> str:
     """The page about AWS, with the controller's permissions."""
     return filled(page, {"the controller's actions": _cases(source("lab.permissions").AWS.values(), "actions")})
@@ -107,5 +112,5 @@ def aws_policy(_file: Path) -> str:
 
 def pages() -> dict[Path, str]:
     """Return the generated content of each page, by path."""
-    writers = {"permissions.md": permissions, "aws.md": aws, "aws-controller.json": aws_policy}
+    writers = {"oracle.md": oracle, "openstack.md": openstack, "aws.md": aws, "aws-controller.json": aws_policy}
     return {ROOT / "docs" / name: write(ROOT / "docs" / name) for name, write in writers.items()}

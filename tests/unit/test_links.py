@@ -9,7 +9,8 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).parents[2]
-PAGES = sorted([*ROOT.glob("*.md"), *ROOT.glob("docs/*.md"), *ROOT.glob("roles/*/README.md")])
+PATTERNS = ("*.md", "docs/*.md", "[a-z]*/README.md", "roles/*/README.md")
+PAGES = sorted({page for pattern in PATTERNS for page in ROOT.glob(pattern)})
 CODE = re.compile(r"^```.*?^```|`[^`\n]*`", re.MULTILINE | re.DOTALL)
 
 

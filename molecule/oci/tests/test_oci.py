@@ -12,7 +12,7 @@ from lab.cloud.names import COMPARTMENT_ID, TENANCY_ID
 from lab.control import Control, Status
 from tests.lab.support.lab import Lab
 
-PERMISSIONS = Path(__file__).parents[3] / "docs/permissions.md"
+PERMISSIONS = Path(__file__).parents[3] / "docs/oracle.md"
 # The VIPs of inventory/lab-pair.
 VIPS = {"10.10.1.50"}
 

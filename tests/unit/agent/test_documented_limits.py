@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The figures in the manual's table of automatic actions are those of the code."""
+"""The figures in the table of automatic actions in agent/README.md are those of the code."""
 
 import math
 import re
@@ -25,7 +25,7 @@ from tests.unit.agent.engines.test_vrrp import left, rig
 __all__ = ["left", "rig"]
 
 ROOT = Path(__file__).parents[3]
-ROWS = re.sub(r"\[(.*?)\]\(.*?\)", r"\1", (ROOT / "docs/moves.md").read_text())
+ROWS = re.sub(r"\[(.*?)\]\(.*?\)", r"\1", (ROOT / "agent/README.md").read_text())
 LIMITS = {cells[1].strip(): cells[2:4] for cells in (line.split("|") for line in ROWS.splitlines()) if cells[4:]}
 
 
@@ -54,7 +54,7 @@ FIGURES = {
 
 
 @pytest.mark.parametrize("action", FIGURES)
-def test_the_manual_s_table_of_automatic_actions_matches_the_limits_in_the_code(action):
+def test_the_table_of_automatic_actions_matches_the_limits_in_the_code(action):
     assert figures(action) == FIGURES[action]
 
 

@@ -18,7 +18,7 @@ pytestmark = pytest.mark.slow
 
 
 def test_the_manuals_emergency_command_moves_a_vip_with_only_the_instance_principal(keys, topology, tmp_path):
-    (line,) = re.findall(r"(?m)^ +(oci network .*)", (ROOT / "docs/operations.md").read_text())
+    (line,) = re.findall(r"(?m)^ +(oci network .*)", (ROOT / "docs/emergencies.md").read_text())
     with running(topology, keys, tls=True) as lab:
         group = lab.call(lab.cloud.iam.create_dynamic_group, "g", f"instance.id = '{topology.instance('vr1').id}'", "d")
         lab.call(lab.cloud.iam.create_policy, COMPARTMENT_ID, "p", "d", statements(group.id, COMPARTMENT_ID, ["move"]))

@@ -117,7 +117,7 @@ def test_a_vip_that_replaces_another_needs_a_free_address_pair_beside_the_old_on
 
 
 def test_the_manuals_application_credential_suffices_to_replace_a_vip_and_switch_the_engine(site, tmp_path):
-    (rules,) = re.findall(r"--access-rules '(.+?)'", (ROOT / "docs/permissions.md").read_text(), re.DOTALL)
+    (rules,) = re.findall(r"--access-rules '(.+?)'", (ROOT / "docs/openstack.md").read_text(), re.DOTALL)
     site.cloud.restrict(json.loads(rules), tmp_path)
     site.variables["engine"] = "pacemaker"
     site.run()

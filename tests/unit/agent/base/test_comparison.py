@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The comparison by which a holder with failed VIPs leaves: the table of docs/moves.md."""
+"""The comparison by which a holder with failed VIPs leaves: the table of agent/README.md."""
 
 import pytest
 from cloudvip.base.comparison import Situation, compare
