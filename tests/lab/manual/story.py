@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The commands of the manual work as written: the tutorial, an import, Terraform, nginx, Patroni and file shares."""
+"""The commands of the manual work as written: the tutorial, the examples with real programs, and the recipes."""
 
 import re
 import textwrap
@@ -7,10 +7,10 @@ import textwrap
 from tests.lab.support.lab import ROOT
 
 
-def blocks(page, heading):
-    """Return the blocks of commands from a heading on, also those in the steps of a list."""
+def blocks(page, heading, language="sh"):
+    """Return the code blocks of a language from a heading on, also those in the steps of a list."""
     section = (ROOT / "docs" / page).read_text(encoding="utf-8").split(f"# {heading}\n")[1]
-    return [textwrap.dedent(block) for block in re.findall(r"(?s)```sh\n(.*?) *```", section)]
+    return [textwrap.dedent(block) for block in re.findall(rf"(?s)```{language}\n(.*?) *```", section)]
 
 
 def commands(page, heading):
