@@ -129,12 +129,12 @@ SERVICE = {
     "essential": "bool | `true` | With `false`, the VIPs stay where they are when the service fails.",
     "may_run_twice": "bool | `false` | With `true`, the service does not wait until a lost holder is fenced.",
     "check": "mapping | | A health check of the unit, without `name`, `group`, `interval` and `rise`.",
-    "test": "str | | A command that shows whether the service could start on a standby, such as `nginx -t`.",
+    "test": "str or list | | A command that shows whether a standby could start the service, such as `nginx -t`.",
     "files": "list | `[]` | Files, directories and patterns that must be [equal on all nodes](services.md#files).",
     "timeouts": "mapping | `{start: 120, stop: 120, monitor: 60}` | The agent's timeouts, 10 to 3600 seconds.",
 }
 HOOK = {
-    "command": "str | | The absolute path of a program, with its arguments.",
+    "command": "str or list | | The absolute path of a program, with its arguments.",
     "url": "str | | A URL that gets JSON by `POST`.",
     "topic": "str | | The OCID of a topic of OCI Notifications.",
     "on": "list | all but `released`, `let_go`, `maintenance_*` | The hook's [events](notifications.md#events).",
@@ -149,7 +149,10 @@ CHECK = {
     "url": ("str", "`http`: a URL with `http://`. The check uses no proxy and follows no redirect."),
     "status": ("int", "`http`: the status that a `GET` has to get."),
     "process": ("str", "`process`: the name of a program that has to run. Only 15 characters count."),
-    "command": ("str", "`script`: an absolute path with arguments, which has to exit with 0. It runs without a shell."),
+    "command": (
+        "str or list",
+        "`script`: an absolute path with arguments, which has to exit with 0. No shell runs it.",
+    ),
     "interval": ("int", "Seconds between two runs."),
     "timeout": ("int", "Seconds that a run may take, DNS included. At most `interval`, or 20 for a service."),
     "fall": ("int", "Consecutive failures after which the check counts as failed."),

@@ -59,7 +59,7 @@ def test_a_first_run_the_users_tags_a_plan_and_a_new_vip(lab, repository, run):
     with (repository / "inventory/group_vars/all.yml").open("a") as variables:
         variables.write(NEW_VIP)
     run(steps[1]["run"])
-    assert re.search(r"(?m)^- staging-edge: VIP 10.10.1.51 added", (repository / "plan.md").read_text())
+    assert re.search(r"(?m)^- staging-edge: VIP blog added: .*10.10.1.51", (repository / "plan.md").read_text())
     assert "10.10.1.51" not in lab.sh("n1", "cat /etc/cloudvip/config.json")
 
     ran = plays(run(only_cluster))

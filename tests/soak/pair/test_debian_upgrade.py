@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The nodes of a running cluster get the next Debian, one after the other, as docs/operations.md says.
+"""The nodes of a running cluster get the next Debian, one after the other, as docs/maintenance.md says.
 
 In between, the cluster mixes Pacemaker 2.0 and 2.1, keepalived 2.1 and 2.2, and Python 3.9 and 3.11.
 """
