@@ -1,6 +1,6 @@
 ---
 # Make a VIP group fail over, measure the outage, and write an HTML report. A host outside the cluster (the prober) sends the pings.
-# docs/operations.md lists the variables.
+# docs/maintenance.md lists the variables.
 - name: Check the cloud resources
   hosts: "{{ groups | cloudvip.ha.cluster_hosts(sources=ansible_inventory_sources) }}"
   strategy: ansible.builtin.linear

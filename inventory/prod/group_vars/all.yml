@@ -13,7 +13,7 @@ ansible_user: opc
 # cloudvip_oci_config_profile: DEFAULT
 
 # Installs Oracle's CLI on every node in Oracle Cloud (800 MB), to move VIPs by hand in an emergency:
-# see docs/operations.md. Root's `oci` acts as the instance. Failover does not need it. Oracle Linux
+# see docs/emergencies.md. Root's `oci` acts as the instance. Failover does not need it. Oracle Linux
 # 8 and 9 have a package, and other systems need PyPI: see roles/oci_cli/README.md.
 cloudvip_oci_cli: true
 

@@ -35,7 +35,7 @@ cloudvip_profile: balanced
 # How the cluster makes sure that a silent node is off. `none` is sound for a cluster that only
 # serves VIPs, not for one that writes to a shared disk: that needs `oci` or `devices` (docs/fencing.md).
 cloudvip_fencing: none
-# `oci` lets a node stop every instance in its compartment, unless cloudvip_fencing_tag limits it. To accept that:
+# `oci` lets a node stop every instance in its compartment, so give the cluster one of its own. To accept that:
 # cloudvip_fencing_scope: compartment
 
 # The nodes are routers: they forward IPv4 between the interfaces that have VIPs. For a proxy or a

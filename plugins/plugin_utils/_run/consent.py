@@ -66,7 +66,7 @@ class ConsentRequest:
         if omission.change.after or entry.kind is not Kind.VIP:
             return line
         if entry.values.get("public_ip"):
-            return f"{line}. This deletes its public IP for good, unless you have brought that"
+            return f"{line}. This deletes its public IP for good, unless that is your own, or a VIP has the same name"
         if self.has_public_ips and entry.values.get("public_ip") is None:
             return f"{line}. If cloudvip has created a public IP for it, this deletes that for good"
         return line
