@@ -14,7 +14,8 @@ from __future__ import annotations
 import os
 import sys
 
-FOLDER, MODE = "CLOUDVIP_BENCH_ANSWERS", "CLOUDVIP_BENCH_SSH"
+FOLDER = "CLOUDVIP_BENCH_ANSWERS"
+MODE = "CLOUDVIP_BENCH_SSH"
 """Environment variables: the directory of the recorded responses, and the mode, `record` or `replay`."""
 LARGEST = 200
 """Simulated clusters are numbered from 1. This is the highest number that a healthy one may have."""
@@ -141,7 +142,8 @@ def main() -> int:
         # Ansible is only testing whether ssh supports an option, so run the real ssh.
         os.execvp("ssh", ["ssh", *sys.argv[1:]])
     host, command = sys.argv[-2:]
-    folder, replay = os.environ[FOLDER], os.environ[MODE] == "replay"
+    folder = os.environ[FOLDER]
+    replay = os.environ[MODE] == "replay"
     cluster = int(host.split(".")[1]) - _FIRST_NETWORK + 1
     if _LOCK in command:
         # The playbook renews its lock on the node by a timer, so these SSH commands come in no fixed order. Use one

@@ -22,7 +22,8 @@ from lab.probe import NS_PER_MS, Probe, Target
 from lab.topology import REGION
 
 _TABLES = [stable_id("rtb", name) for name in ("app", "second", "third", "fourth", "fifth")]
-_CONFIG, _CA = paths.STATE / "aws/config", paths.STATE / "pki/ca.pem"
+_CONFIG = paths.STATE / "aws/config"
+_CA = paths.STATE / "pki/ca.pem"
 _ROUTED = "10.99.0.10"
 _GROUPS = {"addresses": [f"10.20.1.{101 + number}" for number in range(10)], "routed": [_ROUTED]}
 _LATENCY = {"effect": "latency", "service": "api", "latency_ms": 150}
@@ -73,7 +74,8 @@ class Contest:
             *settings,
             log=CACHE / "playbook.log",
         )
-        self._old, self._new = Node("n1"), Node("n2")
+        self._old = Node("n1")
+        self._new = Node("n2")
         for node in (self._new, self._old):
             node.sh("systemctl stop keepalived cloudvip-vrrp")
         self._new.sh(_INSTALL)
@@ -120,7 +122,8 @@ def _awsvip(addresses: Sequence[str], is_hurried: bool) -> str:
 
 def aws(count: int) -> list[Measure]:
     """Run each AWS measurement `count` times. Raises BenchError."""
-    contest, addresses = Contest(), _GROUPS["addresses"]
+    contest = Contest()
+    addresses = _GROUPS["addresses"]
 
     def measure(contenders: Mapping[str, Callable[[], float]]) -> dict[str, Series]:
         values: dict[str, list[float]] = {name: [] for name in contenders}

@@ -15,7 +15,8 @@ from lab import engines
 from lab.probe import NS_PER_MS, Probe, Target, analyse
 from lab.shell import attempt, exec_in
 
-SIMPLE, CERTAIN = "simple", "certain"
+SIMPLE = "simple"
+CERTAIN = "certain"
 CLUSTERS: Mapping[str, tuple[str, str]] = {SIMPLE: ("n1", "n2"), CERTAIN: ("n3", "n4")}
 VIPS = {SIMPLE: "10.10.1.50", CERTAIN: "10.10.1.60"}
 # The text in `cloudvip status` when all votes are present, including the quorum device's.

@@ -61,7 +61,8 @@ class Took(NamedTuple):
 
 
 def _cluster(number: int, vips: Iterable[int]) -> dict[str, Any]:
-    name, subnet = answers.name(number), f"{answers.network(number)}136"
+    name = answers.name(number)
+    subnet = f"{answers.network(number)}136"
     return {
         "hosts": {f"{name}n{node}": {"ansible_host": f"{subnet}.{130 + node}"} for node in (1, 2, 3)},
         "vars": {
@@ -79,7 +80,8 @@ def model(number: int, job: Job) -> Any:
 
     Each node has a single network interface.
     """
-    cluster, facts = _cluster(number, job.value[1]), {}
+    cluster = _cluster(number, job.value[1])
+    facts = {}
     for index, (node, variables) in enumerate(cluster["hosts"].items()):
         mac = f"02:{number - 1:02x}:17:00:00:{index:02x}"
         subnet = {"subnet_cidr": f"{answers.network(number)}136.128/28", "virtual_router_ip": None}
@@ -150,7 +152,8 @@ def _play(clusters: Sequence[int], job: Job, mode: str) -> Took:
         process = subprocess.Popen(
             argv, cwd=ROOT, env={**os.environ, **environment}, stdout=log, stderr=subprocess.STDOUT
         )
-        sizes, ended = [0.0], threading.Event()
+        sizes = [0.0]
+        ended = threading.Event()
 
         def watch() -> None:
             while not ended.wait(1):
@@ -196,14 +199,16 @@ def replay(clusters: int) -> list[Measure]:
         (Job.NOTHING, "nothing to do", 9, 700),
         (Job.ADD, "a VIP added by vips.yml", 16, 900),
     ):
-        one, few = _play([1], job, "replay"), _play(range(1, FEW + 1), job, "replay")
+        one = _play([1], job, "replay")
+        few = _play(range(1, FEW + 1), job, "replay")
         many = _play([answers.BROKEN, *healthy], job, "replay")
         among_few = Series(((few.cpu - one.cpu) / (FEW - 1),), "s")
         # Compute the CPU time per cluster without counting the cluster with the unreachable node: that one ends early,
         # and would lower the average.
         each = Series(((many.cpu - one.cpu) / (len(healthy) - 1),), "s")
         first, *others = (many.tasks[answers.name(number)] for number in healthy)
-        usual, alone = few.tasks[answers.name(2)], one.tasks[answers.name(1)]
+        usual = few.tasks[answers.name(2)]
+        alone = one.tasks[answers.name(1)]
         # The first healthy cluster may have higher task counts than the others, because Ansible's recap attributes
         # run-once tasks to it.
         harmed = sum(tasks != usual for tasks in others) + (not usual <= first <= alone)

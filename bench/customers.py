@@ -24,14 +24,17 @@ from bench.rig import BenchError
 from bench.stats import Measure, Series, Unit
 from lab.fabric import ns
 
-_CUSTOMERS, _FLOWS, _PORT = 2000, 2000, 514
+_CUSTOMERS = 2000
+_FLOWS = 2000
+_PORT = 514
 # A batch is so short that other processes interrupt few, and the median leaves those out.
 _BATCH = 250
 # Turns for each repetition. Many short ones let the routers share the machine's changes of speed.
 _TURNS = 3
 # The source ports of new connections. A port that is used again belongs to an open one, so this range limits the turns.
 _NEW_PORTS = range(1024 + _FLOWS, 65536)
-_CLIENT, _SNAT_ADDRESS = IPv4Network(VENDOR)[20].packed, socket.inet_aton("10.0.1.4")
+_CLIENT = IPv4Network(VENDOR)[20].packed
+_SNAT_ADDRESS = socket.inet_aton("10.0.1.4")
 _Frames = Sequence[tuple[socket.socket, bytes]]
 
 
@@ -66,7 +69,8 @@ class _Router:
     """A router with SNAT and isolation, and the sockets that put frames on its links. busy: how many get traffic."""
 
     def __init__(self, machines: Site, customers: int, busy: int, stack: contextlib.ExitStack) -> None:
-        self._site, self._customers = machines, customers
+        self._site = machines
+        self._customers = customers
         self._configure(customers)
         self._ports = iter(_NEW_PORTS)
         self._links = []
@@ -97,9 +101,11 @@ class _Router:
         return self._forward([(self._links[0], frame) for frame in frames])
 
     def _forward(self, frames: _Frames) -> float:
-        before, durations = self._forwarded(), []
+        before = self._forwarded()
+        durations = []
         for start in range(0, len(frames), _BATCH):
-            batch, began = frames[start : start + _BATCH], time.perf_counter()
+            batch = frames[start : start + _BATCH]
+            began = time.perf_counter()
             # The kernel forwards a frame before it returns from sending it.
             for link, frame in batch:
                 link.send(frame)
@@ -130,8 +136,11 @@ def customers(repetitions: int, runs: int) -> list[Measure]:
             directory = Path(stack.enter_context(tempfile.TemporaryDirectory()))
             return _Router(stack.enter_context(site(directory)), size, busy, stack)
 
-        one, many, spread = router(1, 1), router(_CUSTOMERS, 1), router(_CUSTOMERS, _CUSTOMERS)
-        found, count = [], min(_TURNS * repetitions, len(_NEW_PORTS) // _FLOWS)
+        one = router(1, 1)
+        many = router(_CUSTOMERS, 1)
+        spread = router(_CUSTOMERS, _CUSTOMERS)
+        found = []
+        count = min(_TURNS * repetitions, len(_NEW_PORTS) // _FLOWS)
         for name, work in (("a packet", _Router.packets), ("a new connection", _Router.connections)):
             base, same, cold = _in_turns(count, work, (one, many, spread), "µs")
             found.append(Measure(f"{name}, {_CUSTOMERS:,} customers", "one customer", same, base, 1 / 0.9))

@@ -17,7 +17,8 @@ from bench.stats import Measure, Series
 _GROUP = "crm_resource --resource cloudvip-main"
 _SETTLE = "crm_resource --wait --timeout=60s"
 # Seconds: Pacemaker's monitor interval, and a round of the health service.
-_MONITOR_SECONDS, _ROUND_SECONDS = 5, 2
+_MONITOR_SECONDS = 5
+_ROUND_SECONDS = 2
 _AGENT = "OCF_ROOT=/usr/lib/ocf OCF_RESKEY_group=main /usr/lib/ocf/resource.d/cloudvip/vips"
 _IS_RECORDING = '[ "$(ls /run/cloudvip/events)" ] || pgrep -f "cloudvip histor[y]" >&2'
 _UNTIL_RECORDED = f"timeout 30 sh -c 'while {_IS_RECORDING}; do sleep 0.05; done'"

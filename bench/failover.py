@@ -22,8 +22,12 @@ from lab.probe import NS_PER_MS, Probe, Sample, Target, analyse
 
 COUNTS = (1, 3, 10)
 """The numbers of VIPs to fail over. Each case takes a prefix of the same VIP list, so no VIP is deleted in between."""
-HOLDER, SUCCESSOR = "n1", "n2"
-TUTORIAL, EQUAL, BALANCED, FAST = "tutorial", "equal timers", "balanced", "fast"
+HOLDER = "n1"
+SUCCESSOR = "n2"
+TUTORIAL = "tutorial"
+EQUAL = "equal timers"
+BALANCED = "balanced"
+FAST = "fast"
 # The playbook's extra variables for each set of VRRP timers. EQUAL has VRRP's default timers, like the keepalived
 # tutorials that cloudvip is compared with.
 TIMERS: Mapping[str, Mapping[str, Any]] = {

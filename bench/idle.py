@@ -17,11 +17,13 @@ from bench.stats import Measure, Series, Unit
 ENGINE_UNITS = ("corosync", "pacemaker", "keepalived")
 _NODES = ("vr1", "vr2", "vr3")
 # Seconds: each timer fires in this time. Before it, a node has to calm down after the playbook's run.
-_WATCHED, _SETTLING = "300", "90"
+_WATCHED = "300"
+_SETTLING = "90"
 # The most CPU time, as a multiple of that of the previous release.
 _CPU_BUDGET = 1.1
 _DOCTORS = 10
-_PROCESSES, _LINES = 100, 200
+_PROCESSES = 100
+_LINES = 200
 _BANS = """
 nft 'add table ip bans; add set ip bans attackers { type ipv4_addr; flags interval; }'
 nft 'add chain ip bans input { type filter hook input priority -10; }; add rule ip bans input ip saddr @attackers drop'

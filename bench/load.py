@@ -20,12 +20,18 @@ from bench.rig import CACHE, COMMAND, ROOT, BenchError, host, new_lab
 from bench.stats import Measure, Series, Unit
 
 T = TypeVar("T")
-_RELEASE, _BASELINE = "3bb9b85a", "release 0.8.0"
+_RELEASE = "3bb9b85a"
+_BASELINE = "release 0.8.0"
 _NODES = ("vr1", "vr2")
-_ROUTES, _PAIRS = 500_000, 20
-_IDLE, _WITH_PAIRS, _WITH_ROUTES = "idle", f"{_PAIRS} veth pairs a second", f"{_ROUTES:,} routes"
+_ROUTES = 500_000
+_PAIRS = 20
+_IDLE = "idle"
+_WITH_PAIRS = f"{_PAIRS} veth pairs a second"
+_WITH_ROUTES = f"{_ROUTES:,} routes"
 # Seconds: before a load is watched, while it is watched, and until a lost link counts as not failed over.
-_SETTLING, _WATCHED, _PATIENCE = {_IDLE: 40, _WITH_PAIRS: 2, _WITH_ROUTES: 5}, 60, 60
+_SETTLING = {_IDLE: 40, _WITH_PAIRS: 2, _WITH_ROUTES: 5}
+_WATCHED = 60
+_PATIENCE = 60
 _VIA = "via $(ip route show default | awk '{print $3; exit}') protocol bgp"
 _ADD_ROUTES = rf"""
 awk -v via="{_VIA}" 'BEGIN {{
@@ -137,8 +143,11 @@ def measures(engine: str, ours: dict[str, Trial], theirs: dict[str, Trial]) -> I
 
     for load, trial in ours.items():
         for role, cost in sorted(trial.costs.items()):
-            title, idle, before = f"{load}, {role}, {engine}", ours[_IDLE].costs[role], theirs[load].costs[role]
-            cpu, memory = one(cost.percent, "%"), one(cost.megabytes, "MB")
+            title = f"{load}, {role}, {engine}"
+            idle = ours[_IDLE].costs[role]
+            before = theirs[load].costs[role]
+            cpu = one(cost.percent, "%")
+            memory = one(cost.megabytes, "MB")
             yield Measure(f"{title}: share of a core", _BASELINE, cpu, one(before.percent, "%"), None)
             if load == _WITH_PAIRS:
                 yield Measure("  the same", "", cpu, None, 5)

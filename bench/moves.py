@@ -22,7 +22,8 @@ from lab.cloud import admin
 from lab.cloud.names import COMPARTMENT_ID
 from lab.probe import NS_PER_S, Probe, Target
 
-OURS, THEIRS = "10.20.1.101", "10.20.1.120"
+OURS = "10.20.1.101"
+THEIRS = "10.20.1.120"
 _FAULTS = ({"effect": "latency", "service": "api", "latency_ms": 1500}, {"effect": "slow_turn", "delay_s": 0.5})
 _VIPS = {"cloudvip_vips": [{"name": "v1", "address": OURS, "prefix": 24}]}
 _OCIVIP = f"""
@@ -75,7 +76,8 @@ def _tutorial(pair: Pair, count: int) -> Series:
     for node in pair.nodes.values():
         node.sh("cp /etc/keepalived/keepalived.conf /root")
         node.sh(f"systemctl stop keepalived cloudvip-vrrp && {COMMAND} release main")
-    tutorial, gaps = Tutorial(pair), []
+    tutorial = Tutorial(pair)
+    gaps = []
     tutorial.start()
     for _ in range(count):
         tutorial.begin(1)
@@ -106,7 +108,8 @@ def _ocivip(pair: Pair, count: int) -> Series:
 
 def moves(count: int) -> list[Measure]:
     """Install each of the compared tools on the same two nodes, and move its VIP `count` times. Raises BenchError."""
-    pair, ours = Pair(), f"{COMMAND} move --to {{}}"
+    pair = Pair()
+    ours = f"{COMMAND} move --to {{}}"
     pair.fresh()
     pair.play("inventory_failover", "--extra-vars", json.dumps(_VIPS))
     pair.look()

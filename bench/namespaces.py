@@ -59,7 +59,8 @@ class Site:
     """The namespaces, by name. The methods raise CalledProcessError."""
 
     def __init__(self, pids: Mapping[str, int], directory: Path) -> None:
-        self._pids, self._directory = pids, directory
+        self._pids = pids
+        self._directory = directory
         for machine in pids:
             self.sh(machine, _EVERY)
         for n in SIDES:

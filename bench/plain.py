@@ -15,8 +15,11 @@ from bench.measures import turns
 from bench.rig import OCF_ENVIRONMENT, Bed, Node, Run, host, new_lab
 from bench.stats import Measure, Series
 
-OURS, THEIRS, _ONE_OF_TEN = "10.20.1.50", "10.20.1.60", "10.20.1.101"
-DEFAULTS, BALANCED = "corosync's defaults", "balanced"
+OURS = "10.20.1.50"
+THEIRS = "10.20.1.60"
+_ONE_OF_TEN = "10.20.1.101"
+DEFAULTS = "corosync's defaults"
+BALANCED = "balanced"
 # corosync's token and consensus timeouts in ms. DEFAULTS is the baseline, because tutorials do not change them.
 TIMERS: Mapping[str, tuple[int, int]] = {DEFAULTS: (3000, 3600), BALANCED: (2000, 600)}
 _IPADDR2 = "/usr/lib/ocf/resource.d/heartbeat/IPaddr2"
@@ -103,7 +106,8 @@ def monitors(plain: Plain, repetitions: int) -> list[Measure]:
     """Compare the monitor action's CPU time between cloudvip's resource agent and IPaddr2, for 1 and 10 VIPs."""
     found: dict[str, list[float]] = {"main": [], "ten": [], "IPaddr2": []}
     plain.build()
-    of_one, of_ten = plain.holder(OURS), plain.holder(_ONE_OF_TEN)
+    of_one = plain.holder(OURS)
+    of_ten = plain.holder(_ONE_OF_TEN)
     _ipaddr2(of_one, "start")
     turns(
         repetitions,

@@ -55,7 +55,8 @@ class Took(NamedTuple):
 
 def timed(argv: Sequence[str], checkout: Path = ROOT) -> Took:
     """Run and time a command that plays a playbook of a checkout. Raises BenchError."""
-    began, before = time.monotonic(), resource.getrusage(resource.RUSAGE_CHILDREN)
+    began = time.monotonic()
+    before = resource.getrusage(resource.RUSAGE_CHILDREN)
     host(*argv, cwd=checkout, log=_LOG)
     after = resource.getrusage(resource.RUSAGE_CHILDREN)
     cpu = after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
@@ -73,7 +74,8 @@ class Site:
 
     def __init__(self, lab: Sequence[str], checkout: Path) -> None:
         self._lab = ["lab", *lab]
-        self._checkout, self.engine = checkout, "pacemaker"
+        self._checkout = checkout
+        self.engine = "pacemaker"
 
     def build(self) -> Took:
         """Build the cluster in a fresh lab, and return the wall-clock and CPU time of that playbook run.

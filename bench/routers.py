@@ -23,7 +23,9 @@ from lab.probe import client_socket
 
 NODES = ("vr1", "vr2")
 _INVENTORY = CACHE / "routers"
-_CONNECTIONS, _MANY, _CUSTOMERS = 10_000, 100_000, 2000
+_CONNECTIONS = 10_000
+_MANY = 100_000
+_CUSTOMERS = 2000
 _FILTERS = {
     "inbound": [{"port": 443}, {"port": 5666, "from": "172.20.136.16/28"}, {"protocol": "icmp"}],
     "outbound": [{"port": 514, "protocol": "udp", "to": "172.20.136.20"}],

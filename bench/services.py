@@ -22,7 +22,9 @@ from lab.fabric import ns
 
 # In seconds: Pacemaker's monitor interval, how long a service must answer to count as recovered, and the outage after
 # which the benchmark gives up.
-INTERVAL, _STEADY, NEVER = 10, 12, 90
+INTERVAL = 10
+_STEADY = 12
+NEVER = 90
 _SCRIPTS: Mapping[str, str] = {
     "crashes once": app.CRASH,
     "crashes, and starts slowly": f"{app.behave('slow-start')} && {app.CRASH}",

@@ -15,7 +15,8 @@ from collections.abc import Sequence
 
 def main(argv: Sequence[str]) -> int:
     """Run the program. `argv` is a descriptor of a cgroup.procs file, or -1, followed by the command."""
-    cgroup, program = int(argv[0]), argv[1:]
+    cgroup = int(argv[0])
+    program = argv[1:]
     out = os.dup(1)
     os.set_inheritable(out, False)
     os.dup2(2, 1)

@@ -63,9 +63,11 @@ def main(settling: float, seconds: float) -> None:
     _sh(_SLICES)
     time.sleep(settling)
     cursor = _sh("journalctl --lines 0 --show-cursor").rpartition("cursor: ")[2].strip()
-    before, first_pid = _cpu_seconds(), int(_sh("echo $$"))
+    before = _cpu_seconds()
+    first_pid = int(_sh("echo $$"))
     ours = [path for unit, path in _cgroups().items() if unit.startswith("cloudvip-") and path.suffix == ".service"]
-    peak, end = 0.0, time.monotonic() + seconds
+    peak = 0.0
+    end = time.monotonic() + seconds
     while time.monotonic() < end:
         # A service that has ended has no cgroup.
         with contextlib.suppress(OSError):

@@ -12,7 +12,8 @@ from bench.provisioning import Took, refuse_changes, timed
 from bench.rig import CACHE, COMMAND, ENVIRONMENT, ROOT, Node, new_lab
 from bench.stats import Measure, Series
 
-FEW, MANY = 3, 300
+FEW = 3
+MANY = 300
 _FIRST = IPv4Address("10.20.2.1")
 _INVENTORY = CACHE / "vips"
 # A hundred times the VIPs may cost this many times the CPU.
@@ -60,7 +61,8 @@ def _time_jobs(count: int, runs: int) -> dict[str, list[Took]]:
 def vips(runs: int) -> list[Measure]:
     """Build the pair with FEW VIPs, extend it to MANY, and time each job with both. Raises BenchError."""
     new_lab("--cloud", "none", "--preinstalled", "--topology", str(ROOT / "bench" / "topology_vips.yml"))
-    few, many = _time_jobs(FEW, runs), _time_jobs(MANY, runs)
+    few = _time_jobs(FEW, runs)
+    many = _time_jobs(MANY, runs)
     measures = []
     for name in _JOBS:
         cpu = [Series(tuple(run.cpu for run in took[name]), "s") for took in (many, few)]

@@ -14,7 +14,8 @@ from pyghmi.ipmi.bmc import Bmc
 
 from lab.control import Act, Control
 
-USER, PASSWORD = "fence", "lab-secret"
+USER = "fence"
+PASSWORD = "lab-secret"
 _FIRST = IPv4Address("198.18.1.1")
 
 

@@ -120,7 +120,8 @@ def _play_history(
             results.append(result)
             typer.echo(json.dumps(result.to_json()) if as_json else f"{time.strftime('%T')} {result}")
     verdicts = [result.verdict for result in results if result.step.action == "verdict"]
-    well, cuts = sum(text.startswith("All is well") for text in verdicts), sum(result.power_cut for result in results)
+    well = sum(text.startswith("All is well") for text in verdicts)
+    cuts = sum(result.power_cut for result in results)
     stderr.print(f"{len(verdicts)} verdicts asked; {well} were well; {cuts} power cuts followed")
     if failed := [str(result.number) for result in results if result.problems]:
         stderr.print(f"[red]failed steps:[/red] {', '.join(failed)}; the journals are in {evidence}")

@@ -29,14 +29,17 @@ CLIENTS = (
 
 def _also_trusting(authority: Path) -> Path:
     """Return the path of a CA bundle that combines REQUESTS_CA_BUNDLE with the lab's CA certificate."""
-    own, both = Path(os.environ["REQUESTS_CA_BUNDLE"]), paths.STATE / "pki/with-others.pem"
+    own = Path(os.environ["REQUESTS_CA_BUNDLE"])
+    both = paths.STATE / "pki/with-others.pem"
     if own != both:
         both.write_bytes(authority.read_bytes() + (own.read_bytes() if own.is_file() else b""))
     return both
 
 
 def _of_oci() -> dict[str, object]:
-    file, authority, url = paths.STATE / "oci/config", paths.STATE / "pki/ca.pem", f"https://{API_ADDRESS}"
+    file = paths.STATE / "oci/config"
+    authority = paths.STATE / "pki/ca.pem"
+    url = f"https://{API_ADDRESS}"
     config = configparser.ConfigParser()
     config.read(file)
     profile = config["DEFAULT"]

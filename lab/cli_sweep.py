@@ -35,7 +35,8 @@ def sweep(
     from lab.sweep.cloud import Tenancy
 
     with Control() as control:
-        cluster, status = Sweep(control, shlex.split(play)), control.status()
+        cluster = Sweep(control, shlex.split(play))
+        status = control.status()
         cluster.gather()
         standby = next(node for node in cluster.nodes if node != cluster.holder)
         places = {cluster.holder: "holder", standby: "standby", "": "cluster"}
@@ -51,7 +52,8 @@ def sweep(
                 end, detail = cluster.attempt(items[line])
                 cluster.gather()
             except LabError as error:
-                end, detail = FAILED, str(error)
+                end = FAILED
+                detail = str(error)
             ends[end] += 1
             typer.echo(f"{number}/{len(lines)} {line}: {end}" + (f" ({detail})" if detail else ""))
             if end == FAILED:

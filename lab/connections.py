@@ -47,7 +47,8 @@ class Connections:
 
     def survival(self, within: float = 60.0) -> Survival:
         """Count the TCP connections that still work: those that receive data twice after their buffer is drained."""
-        needed, reset = dict.fromkeys(self._sockets, 3), 0
+        needed = dict.fromkeys(self._sockets, 3)
+        reset = 0
         deadline = time.monotonic() + within
         with selectors.EpollSelector() as selector:
             for each in self._sockets:

@@ -127,7 +127,8 @@ class _Drill:
                 silent = [t.name for t in targets if not probe.steady(t, now, STEADY_NS)]
                 raise LabError(f"no drill: before any fault, no steady answer from {', '.join(silent)}")
             self._progress(f"{kind} {node}")
-            wall, fault_at = self._clock.wall(), self._clock.now()
+            wall = self._clock.wall()
+            fault_at = self._clock.now()
             try:
                 self._break(kind, node, interface, direction)
                 recovered = self._recovered(probe, targets, before, kind, node, fault_at)

@@ -123,7 +123,8 @@ def analyse(samples: Sequence[Sample]) -> Measurement:
             continue
         if first:
             outages.append(Outage(first.sent, sample.sent, sample.sent, lost, before, sample.by))
-            first, lost = None, 0
+            first = None
+            lost = 0
         before = sample.by
         if before is not None and hosts[-1:] != [before]:
             hosts.append(before)
@@ -146,7 +147,8 @@ def steady(samples: Sequence[Sample], now: int, window: int, since: int = 0) -> 
     The window ends IN_FLIGHT_NS before `now`, so that replies can arrive. To rule out a gap in the probing, a packet
     must have been sent in the first tenth of the window.
     """
-    begin, end = now - window - IN_FLIGHT_NS, now - IN_FLIGHT_NS
+    begin = now - window - IN_FLIGHT_NS
+    end = now - IN_FLIGHT_NS
     settled = [s for s in samples if begin <= s.sent <= end]
     return begin >= since and bool(settled) and settled[0].sent <= begin + window // 10 and all(s.ok for s in settled)
 
@@ -256,7 +258,8 @@ class Probe:
         if self._failure:
             raise LabError(f"the probe failed: {self._failure!r}") from self._failure
         index = self.targets.index(target)
-        sent, answers = self._sent[index], self._answers[index]
+        sent = self._sent[index]
+        answers = self._answers[index]
         return [_sample(n, sent[n], answers.get(n, ())) for n in range(bisect_left(sent, since), len(sent))]
 
     def measure(self, target: Target, since: int = 0) -> Measurement:
@@ -311,7 +314,8 @@ class Probe:
     def _note(self, answer: bytes, peer: tuple[str, int], now: int) -> None:
         try:
             index, sequence, name = answer.split(b" ", 2)
-            target, answers = self.targets[int(index)], self._answers[int(index)]
+            target = self.targets[int(index)]
+            answers = self._answers[int(index)]
             number = int(sequence)
         except (ValueError, IndexError):
             return

@@ -43,7 +43,8 @@ class Region:
     # -- lab.cloud.state.Effects ---------------------------------------------------------------------------------------
 
     async def apply(self, view: View) -> None:
-        delay, now = self._faults.turn_delay(), time.monotonic()
+        delay = self._faults.turn_delay()
+        now = time.monotonic()
         self._view = view
         self._moves.note(view, now + delay)
         await self._enforce(self._moves.in_effect(view, now))
@@ -110,14 +111,16 @@ class Region:
 
         A secondary VNIC only gets its address if it is in the topology file and `bare_vnics` is off.
         """
-        netns, vnics = podman.netns(pid), self._shape.instance(port.instance).vnics
+        netns = podman.netns(pid)
+        vnics = self._shape.instance(port.instance).vnics
         if port.vnic_id in (v.id for v in (vnics[:1] if self._shape.bare_vnics else vnics)):
             await self._plug_configured(port, netns)
         else:
             await self.fabric.plug_bare(port, netns)
 
     async def _plug_configured(self, port: Port, netns: Path) -> None:
-        subnet, primary = self._shape.subnet(port.subnet), self._shape.instance(port.instance).vnics[0]
+        subnet = self._shape.subnet(port.subnet)
+        primary = self._shape.instance(port.instance).vnics[0]
         await self.fabric.plug(
             port, netns, subnet.gateway, subnet.cidr.prefixlen, default_route=port.vnic_id == primary.id
         )

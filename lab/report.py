@@ -126,7 +126,8 @@ class Record:
 def report(record: Record) -> DrillReport:
     """Evaluate a drill's observations, and return its report."""
     ids_before = {ip.address: ip for ip in record.before.floating}
-    vips, flows = [], []
+    vips = []
+    flows = []
     for target, samples in record.samples.items():
         measured = analyse([s for s in samples if s.sent >= record.fault_at])
         if target.kind == "vip":
@@ -153,7 +154,8 @@ def fenced(kind: Kind, node: str, events: Iterable[Mapping[str, Any]]) -> tuple[
 
 
 def _vip_outcome(record: Record, target: Target, measured: Measurement, before: FloatingIp) -> VipOutcome:
-    moved, after = _by_address(record.moved, target.address), _by_address(record.after, target.address)
+    moved = _by_address(record.moved, target.address)
+    after = _by_address(record.after, target.address)
     holder = record.moved.holder(moved) if moved else None
     outage = _longest(measured.outages, record.fault_at, record.heal_at)
     interfaces = [v.interface for n in record.moved.nodes if n.name == holder for v in n.vnics]

@@ -24,7 +24,8 @@ from lab.saved_formats import FORMAT, load, version_of
 from lab.topology import Topology
 
 _NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,99}")
-_MANIFEST, _CONTENT = "manifest.json", "content.pickle"
+_MANIFEST = "manifest.json"
+_CONTENT = "content.pickle"
 
 
 @dataclass(frozen=True)

@@ -17,7 +17,8 @@ FORMAT = 2
 """The version that this lab writes. Raise it, with a migration, when a pickled class or a database changes."""
 # Releases 0.6.0 and 0.7.0 wrote a digest of their source files.
 _DIGESTS = {"17fd97473007": 1, "e3e1f30cc628": 2}
-_ANYWHERE, _ANYWHERE6 = IPv4Network("0.0.0.0/0"), IPv6Network("::/0")
+_ANYWHERE = IPv4Network("0.0.0.0/0")
+_ANYWHERE6 = IPv6Network("::/0")
 
 
 def version_of(written: object) -> int | None:

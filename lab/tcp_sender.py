@@ -25,7 +25,8 @@ def raise_file_limit() -> None:
 
 def serve(listener: socket.socket) -> None:
     connections: list[socket.socket] = []
-    due, turn = time.monotonic(), 0
+    due = time.monotonic()
+    turn = 0
     while True:
         ready = select.select([sys.stdin, listener], [], [], max(0.0, due - time.monotonic()))[0]
         if sys.stdin in ready:

@@ -24,7 +24,9 @@ from lab.openstack.process import url
 from lab.openstack.provision import provision
 from lab.site import Host, Service, State
 
-IDENTITY_PORT, NETWORK_PORT, COMPUTE_PORT = 5000, 9696, 8774
+IDENTITY_PORT = 5000
+NETWORK_PORT = 9696
+COMPUTE_PORT = 8774
 # A snapshot of the lab's OpenStack: Keystone's and Neutron's databases, the servers by IP address, and the ports and
 # security rules that Neutron last reported.
 Exported = tuple[dict[str, bytes], dict[str, Server], Mapping[str, Any]]

@@ -23,7 +23,8 @@ API_ADDRESS = "198.18.0.1"
 PUBLIC_ADDRESSES = IPv4Network("198.18.113.0/24")
 METADATA_ADDRESS = "169.254.169.254"
 _PROTOCOLS = {"all": "all", "icmp": "1", "tcp": "6", "udp": "17", "icmpv6": "58", "vrrp": "112"}
-_ANYWHERE, _ANYWHERE6 = IPv4Network("0.0.0.0/0"), IPv6Network("::/0")
+_ANYWHERE = IPv4Network("0.0.0.0/0")
+_ANYWHERE6 = IPv6Network("::/0")
 
 
 class TopologyError(ValueError):
@@ -238,7 +239,8 @@ def _security_list(
 ) -> tuple[tuple[ListRule, ...], tuple[ListRule, ...]]:
     """Return a subnet's rules for ingress and for egress. Raises KeyError and ValueError."""
     anywhere = (_ANYWHERE, _ANYWHERE6) if "ipv6" in subnet else (_ANYWHERE,)
-    ingress, egress = tuple(_rules(subnet.get("ingress", ()), "from")), tuple(_rules(subnet.get("egress", ()), "to"))
+    ingress = tuple(_rules(subnet.get("ingress", ()), "from"))
+    egress = tuple(_rules(subnet.get("egress", ()), "to"))
     stateful = tuple(ListRule(network, "all") for network in anywhere)
     if subnet.get("default_rules"):
         ssh = [ListRule(network, "6", (22, 22)) for network in anywhere]
@@ -257,7 +259,8 @@ def _rules(entries: Iterable[Mapping[str, Any]], end: str) -> Iterator[ListRule]
         if unknown := entry.keys() - {end, "protocol", "ports", "source_ports", "stateless"}:
             raise ValueError(f"the rule {entry} cannot have {', '.join(sorted(unknown))}")
         ports, source_ports = (_range(entry[key]) if key in entry else None for key in ("ports", "source_ports"))
-        protocol, stateless = _PROTOCOLS[entry["protocol"]], bool(entry.get("stateless"))
+        protocol = _PROTOCOLS[entry["protocol"]]
+        stateless = bool(entry.get("stateless"))
         if (ports or source_ports) and entry["protocol"] not in ("tcp", "udp"):
             raise ValueError(f"the rule {entry} cannot have ports: only tcp and udp do")
         for peer in entry[end] if isinstance(entry[end], list) else [entry[end]]:

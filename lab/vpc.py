@@ -90,7 +90,8 @@ class Vpc:
         certificate = pki.further_server(paths.STATE, f"ec2.{topology.REGION}.{DOMAIN}")
         api = server(self._ec2.app(self._host.event, self._instance_at), *certificate)
         metadata = server(create_metadata(self._ec2, self._faults, self._host.event, self._instance_at))
-        turning, domains = asyncio.create_task(self._turn()), {DOMAIN: topology.API_ADDRESS}
+        turning = asyncio.create_task(self._turn())
+        domains = {DOMAIN: topology.API_ADDRESS}
         return [
             web("the API", api, topology.API_ADDRESS, 443),
             web("the metadata service", metadata, topology.METADATA_ADDRESS, 80),
@@ -108,7 +109,8 @@ class Vpc:
         await self._plug(port, podman.netns(pid))
 
     async def _plug(self, port: Port, netns: Path) -> None:
-        subnet, first = self._shape.subnet(port.subnet), self._shape.instance(port.instance).vnics[0]
+        subnet = self._shape.subnet(port.subnet)
+        first = self._shape.instance(port.instance).vnics[0]
         await self.fabric.plug(port, netns, subnet.gateway, subnet.cidr.prefixlen, default_route=port.mac == first.mac)
 
     async def floating(self) -> list[dict[str, Any]]:

@@ -34,7 +34,9 @@ def _programs(command: str) -> Iterator[str]:
 
 def _path_components(path: str) -> Iterator[str]:
     """Yield each directory, symbolic link and file that the kernel traverses to open `path`."""
-    here, rest, links = "/", path.split("/"), 0
+    here = "/"
+    rest = path.split("/")
+    links = 0
     while rest and links < _LINKS:
         step = os.path.normpath(os.path.join(here, rest.pop(0)))
         yield step

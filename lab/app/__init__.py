@@ -10,7 +10,8 @@ from lab.app import program
 
 Behaviour = Literal["slow-start", "slow-stop", "hang", "crash-once", "crash-loop", "never-ready", "failing-start"]
 
-FAULTS, PORT = program.FAULTS, program.PORT
+FAULTS = program.FAULTS
+PORT = program.PORT
 CHECK = {"type": "http", "url": f"http://127.0.0.1:{PORT}/"}
 # Two dependent services: the unit `shop` runs the test web server, which exits unless the unit `db` is ready. Neither
 # unit notifies systemd when it is ready.

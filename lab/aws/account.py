@@ -15,7 +15,8 @@ from lab.aws.wire import AwsError, Object
 from lab.topology import REGION, Topology
 
 OWNER = "123456789012"
-INSTANCE_TYPE, ADDRESSES = "m6i.4xlarge", 30
+INSTANCE_TYPE = "m6i.4xlarge"
+ADDRESSES = 30
 # The same instance type with an instance store (local disks).
 TYPE_WITH_STORE = "m6id.4xlarge"
 # The name of an AWS Local Zone. It has its own network border group, so the region's Elastic IPs do not work in it.
@@ -45,7 +46,8 @@ def arn(identifier: str) -> str:
     return f"arn:aws:ec2:{REGION}:{OWNER}:{KINDS[identifier.partition('-')[0]][0]}/{identifier}"
 
 
-VPC, GATEWAY = stable_id("vpc", "lab"), stable_id("igw", "lab")
+VPC = stable_id("vpc", "lab")
+GATEWAY = stable_id("igw", "lab")
 
 
 @dataclass
@@ -107,7 +109,8 @@ def create_account(shape: Topology) -> Account:
     Each subnet gets a route table and a security group named after it. Subnets with nodes get a route to the internet
     gateway.
     """
-    account, inside = Account(), [subnet for subnet in shape.subnets if not subnet.outside]
+    account = Account()
+    inside = [subnet for subnet in shape.subnets if not subnet.outside]
     ranges = [str(each) for each in shape.cidrs if any(subnet.cidr.subnet_of(each) for subnet in inside)]
     local = [{"DestinationCidrBlock": each, "GatewayId": "local"} for each in ranges]
     objects = account.objects

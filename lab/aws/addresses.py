@@ -86,7 +86,8 @@ def _allocate(account: Account, asked: Object) -> Object:
 
 
 def _associate(account: Account, asked: Object) -> Object:
-    found, interface = account.get("eipalloc", asked["AllocationId"]), account.get("eni", asked["NetworkInterfaceId"])
+    found = account.get("eipalloc", asked["AllocationId"])
+    interface = account.get("eni", asked["NetworkInterfaceId"])
     private = str(asked.get("PrivateIpAddress", interface["PrivateIpAddress"]))
     if account.owner(private) != asked["NetworkInterfaceId"]:
         raise AwsError("InvalidParameterValue", f"The address {private} is not assigned to the interface")

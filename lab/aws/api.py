@@ -30,7 +30,8 @@ _BUCKETS = {
     "CreateSubnetCidrReservation": (5, 1),
     "DeleteSubnetCidrReservation": (5, 1),
 }
-_OF_READS, _OF_CHANGES = (100, 20), (50, 5)
+_OF_READS = (100, 20)
+_OF_CHANGES = (50, 5)
 _CODES = {
     401: "AuthFailure",
     403: "UnauthorizedOperation",
@@ -83,9 +84,11 @@ class Ec2:
         action = scope["path"][1:]
         service = "iam" if action in iam.ACTIONS else "ec2"
         try:
-            status, body = 200, wire.answer(service, action, await self._act(service, action, scope))
+            status = 200
+            body = wire.answer(service, action, await self._act(service, action, scope))
         except AwsError as error:
-            status, body = error.status, wire.refusal(service, error.code, error.message)
+            status = error.status
+            body = wire.refusal(service, error.code, error.message)
         await Response(body, status, media_type="text/xml")(scope, receive, send)
 
     def _describe_key(self, key: str) -> Response:

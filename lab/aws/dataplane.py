@@ -34,10 +34,8 @@ def view(shape: Topology, account: Account) -> View:
     ports = []
     for vnic in (vnic for instance in shape.instances for vnic in instance.vnics):
         key = stable_id("eni", f"{vnic.instance}/{vnic.interface}")
-        where, found = (
-            (key, vnic.instance, vnic.interface, vnic.mac, vnic.address, vnic.subnet),
-            account.objects.get(key),
-        )
+        where = (key, vnic.instance, vnic.interface, vnic.mac, vnic.address, vnic.subnet)
+        found = account.objects.get(key)
         ports.append(
             Port(*where, not found["SourceDestCheck"], tuple(_admissions(account, key)), admits_errors=True)
             if found
@@ -47,7 +45,8 @@ def view(shape: Topology, account: Account) -> View:
     rules = []
     for subnet in (subnet for subnet in shape.subnets if not subnet.outside):
         for route in account.objects[stable_id("rtb", subnet.name)]["Routes"]:
-            destination, target = route["DestinationCidrBlock"], route.get("NetworkInterfaceId")
+            destination = route["DestinationCidrBlock"]
+            target = route.get("NetworkInterfaceId")
             rules.append(Rule(subnet.name, IPv4Network(destination), target and f"{subnet.name}:{destination}"))
             floatings += [Floating(f"{subnet.name}:{destination}", None, target)] * bool(target)
     subnets = tuple(SubnetView(subnet.name, subnet.cidr, subnet.gateway) for subnet in shape.subnets)

@@ -62,7 +62,8 @@ def _rules(side: str, is_added: bool, account: Account, asked: Object) -> Object
 
 def _tags(is_added: bool, account: Account, asked: Object) -> Object:
     for identifier in asked["Resources"]:
-        kind, keys = identifier.partition("-")[0], {tag["Key"] for tag in asked["Tags"]}
+        kind = identifier.partition("-")[0]
+        keys = {tag["Key"] for tag in asked["Tags"]}
         account.require_own(kind, identifier)
         found = account.objects[identifier]
         others = [tag for tag in found.get("Tags", ()) if tag["Key"] not in keys]
@@ -73,7 +74,8 @@ def _tags(is_added: bool, account: Account, asked: Object) -> Object:
 
 
 def _give_profile(account: Account, asked: Object) -> Object:
-    instance, name = account.get("i", asked["InstanceId"])["InstanceId"], asked["IamInstanceProfile"]["Name"]
+    instance = account.get("i", asked["InstanceId"])["InstanceId"]
+    name = asked["IamInstanceProfile"]["Name"]
     if instance in account.instance_profiles:
         raise AwsError("IncorrectState", f"There is an existing association for instance {instance}")
     if not account.profiles.get(name):

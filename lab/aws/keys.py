@@ -21,7 +21,9 @@ from lab.topology import REGION
 _HEADER = re.compile(
     r"AWS4-HMAC-SHA256 Credential=(\w+)/\d{8}/([\w-]+)/(\w+)/aws4_request, ?SignedHeaders=([^,]+), ?Signature=(\w+)"
 )
-_NEW_EVERY, _LIFE, _SKEW = 3600, 6 * 3600, 300
+_NEW_EVERY = 3600
+_LIFE = 6 * 3600
+_SKEW = 300
 
 
 class Key(NamedTuple):

@@ -67,9 +67,12 @@ def create_metadata(
     tokens: dict[tuple[str, str], float] = {}
 
     def answer(request: Request) -> tuple[str, int]:
-        caller, path, now = request.scope["state"][CALLER], request.scope["path"], time.time()
+        caller = request.scope["state"][CALLER]
+        path = request.scope["path"]
+        now = time.time()
         if (request.method, path) == ("PUT", "/latest/api/token"):
-            life, token = request.headers.get("x-aws-ec2-metadata-token-ttl-seconds", ""), secrets.token_urlsafe()
+            life = request.headers.get("x-aws-ec2-metadata-token-ttl-seconds", "")
+            token = secrets.token_urlsafe()
             if not life.isdigit() or not 1 <= int(life) <= 21600 or caller == USER:
                 return "", 400
             tokens[caller, token] = now + int(life)

@@ -19,7 +19,9 @@ _SCALARS: Mapping[str, Any] = {"boolean": lambda text: text.lower() == "true", "
 class AwsError(Exception):
     def __init__(self, code: str, message: str, status: int = 400) -> None:
         super().__init__(f"{code}: {message}")
-        self.code, self.message, self.status = code, message, status
+        self.code = code
+        self.message = message
+        self.status = status
 
 
 @functools.cache
@@ -78,7 +80,8 @@ def _xml(shape: Any, value: Any) -> str:
 
 def answer(service: str, action: str, result: Object) -> bytes:
     """Return the XML body of a successful response."""
-    shape, request = model(service).operation_model(action).output_shape, uuid.uuid4()
+    shape = model(service).operation_model(action).output_shape
+    request = uuid.uuid4()
     body = _xml(shape, result) if shape else ""
     if service == "ec2":
         body = f"<requestId>{request}</requestId>{body or '<return>true</return>'}"
@@ -93,7 +96,8 @@ def answer(service: str, action: str, result: Object) -> bytes:
 
 def refusal(service: str, code: str, message: str) -> bytes:
     """Return the XML body of an error response."""
-    error, request = f"<Error><Code>{escape(code)}</Code><Message>{escape(message)}</Message></Error>", uuid.uuid4()
+    error = f"<Error><Code>{escape(code)}</Code><Message>{escape(message)}</Message></Error>"
+    request = uuid.uuid4()
     if service == "ec2":
         return f"<Response><Errors>{error}</Errors><RequestID>{request}</RequestID></Response>".encode()
     return f"<ErrorResponse>{error}<RequestId>{request}</RequestId></ErrorResponse>".encode()

@@ -61,7 +61,8 @@ def history(seed: int, numbers: range, engine: EngineName, *, cloud: bool) -> It
     The first episode starts at its beginning, even if that precedes `numbers`. The last one may be shortened, but still
     ends in a repair.
     """
-    chance, start = random.Random(seed), 1
+    chance = random.Random(seed)
+    start = 1
     while True:
         for walk in _cycle(chance, engine, cloud):
             steps = [*walk[: numbers[-1] - start], Step("repair")]
@@ -127,7 +128,8 @@ def _possible(model: Model, index: int, cloud: bool) -> list[Action]:
 
     Maintenance commands and playbook runs are only included if they are certain to succeed.
     """
-    node, peer = model.nodes[index], model.nodes[1 - index]
+    node = model.nodes[index]
+    peer = model.nodes[1 - index]
     if node.fault:
         return ["revive"]
     is_calm = not (model.partitioned or model.cloud_fault)

@@ -154,7 +154,8 @@ class Model:
             case "freeze" | "hang":
                 # A frozen node that resumes may find that its peer has taken the VIPs. As after a partition, it then
                 # refuses them until it sees the peer.
-                node.fault, node.may_hold_down = step.action, True
+                node.fault = step.action
+                node.may_hold_down = True
             case "linkdown":
                 node.fault = step.action
             case "revive":
@@ -170,7 +171,8 @@ class Model:
             case "poll status" | "end polling":
                 node.polling = step.action == "poll status"
             case "maintenance on":
-                node.maintenance, node.engine_stopped = True, not has_votes
+                node.maintenance = True
+                node.engine_stopped = not has_votes
             case "stop engine":
                 node.engine_stopped = node.lacks_quorum = True
             case "maintenance off":

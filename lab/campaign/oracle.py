@@ -14,16 +14,19 @@ from lab.probe import NS_PER_S, Measurement, Sample, Target
 
 # In seconds: the longest back-off that cloudvip may wait before retrying a recovery, and the failure detection time
 # with `cloudvip_profile: fast`, rounded up.
-_PACING, _PROFILE = 60.0, 2.0
+_PACING = 60.0
+_PROFILE = 2.0
 # Seconds until the cluster notices a failed service or uplink. With Pacemaker, that takes two runs of the health check
 # or one monitor interval.
 _DETECTION = 10.0
 # Seconds for which clients must get answers without a gap before a step passes. The longer value applies after a node
 # has returned, or a partition has begun or ended, because an outage may then start with a delay.
-_STEADY, _STEADY_AFTER_ELECTION = 2.0, 6.0
+_STEADY = 2.0
+_STEADY_AFTER_ELECTION = 6.0
 _POLL_SECONDS = 0.5
 # Seconds: the default `start_period` of a service's check, and the time within which the check passes after a crash.
-_START_PERIOD, _FIRST_CHECK = 60.0, 20.0
+_START_PERIOD = 60.0
+_FIRST_CHECK = 20.0
 
 
 def owed_vips(model: Model, vips: Sequence[str]) -> Sequence[str]:

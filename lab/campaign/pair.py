@@ -43,7 +43,9 @@ _LAB = str(Path(sys.executable).with_name("lab"))
 # The last octet of the first VIP. VIPs that are added later count up from it; nodes and clients have lower addresses.
 _FIRST_VIP = 101
 # Seconds: the timeout of a command, the wait for a boot or a join, and the polling interval.
-_COMMAND_SECONDS, _WAIT_SECONDS, _POLL_SECONDS = 150.0, 90.0, 0.5
+_COMMAND_SECONDS = 150.0
+_WAIT_SECONDS = 90.0
+_POLL_SECONDS = 0.5
 _INSTALL = """
 cat >/etc/systemd/system/proxy.service <<END
 [Service]
@@ -129,9 +131,11 @@ class Pair:
 
     def __init__(self, control: Control, engine: EngineName, cloud: Cloud) -> None:
         """Without a cloud, the VIPs are on a bridge, on another interface than the heartbeat, for `cut uplink`."""
-        self.control, self.engine_name = control, engine
+        self.control = control
+        self.engine_name = engine
         self.engine = engines.ENGINES[engine](exec_in)
-        self._cloud, self._site = cloud, _IN_OCI if cloud == "oci" else _BRIDGED
+        self._cloud = cloud
+        self._site = _IN_OCI if cloud == "oci" else _BRIDGED
         self.vips = [f"{self._site.network}.{_FIRST_VIP}"]
         # A VIP of the same group on the other link, and its `state` in the inventory once it has been added.
         self.side_vip = f"{self._site.side_network}.{_FIRST_VIP}"
@@ -265,7 +269,8 @@ class Pair:
         if defect in _DEFECTS:
             _sh(standby, _DEFECTS[defect].damage)
             return
-        holder, (cause, repair) = peer_of(standby), _CAUSES[defect]
+        holder = peer_of(standby)
+        (cause, repair) = _CAUSES[defect]
         # An earlier failure would pass for the new one.
         self.perform(Step("reset damping"), standby)
         self.perform(Step(cause), standby)
@@ -345,7 +350,8 @@ def _has_failed_before(node: str) -> bool:
 
 def _wait(failure: str, condition: Callable[[], object]) -> None:
     """Wait until `condition` is true and raises no LabError. Raises LabError with `failure` and the last error."""
-    deadline, cause = time.monotonic() + _WAIT_SECONDS, ""
+    deadline = time.monotonic() + _WAIT_SECONDS
+    cause = ""
     while time.monotonic() < deadline:
         try:
             if condition():

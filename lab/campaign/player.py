@@ -68,7 +68,9 @@ class Player:
     """
 
     def __init__(self, pair: Pair, evidence: Path, within: float = 120.0) -> None:
-        self._pair, self._evidence, self._within = pair, evidence, within
+        self._pair = pair
+        self._evidence = evidence
+        self._within = within
         self._clock = Clock()
         self._model = Model(pair.engine_name)
         self._names = NODES
@@ -87,7 +89,8 @@ class Player:
         for episode in episodes:
             holder = self._pair.holder() or NODES[0]
             self._names = holder, peer_of(holder)
-            began, wall = self._clock.now(), self._clock.wall()
+            began = self._clock.now()
+            wall = self._clock.wall()
             for number, step in episode.items():
                 result = self._play(number, step)
                 if result.problems:
@@ -189,7 +192,8 @@ class Player:
         holder = result.node = pair.holder() or result.node
         unplugged = [peer_of(holder), holder]
         if result.step.action == "lose a link beside a stale node":
-            unplugged, index = [holder], self._names.index(holder)
+            unplugged = [holder]
+            index = self._names.index(holder)
             for step in (Step("kill", 1 - index), Step("add VIP", index), Step("revive", 1 - index)):
                 self._perform(step)
 
@@ -247,7 +251,8 @@ class Player:
         if self._model.has_stale_node:
             # Rebuild the cluster: a node that was off during a playbook run keeps its old configuration after a reboot.
             self._pair.build()
-            self._model, self._ids = Model(self._pair.engine_name), {}
+            self._model = Model(self._pair.engine_name)
+            self._ids = {}
             self._find_vips()
         else:
             self._reboot()

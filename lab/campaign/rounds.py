@@ -225,7 +225,8 @@ class _Campaign:
             vnics = before.node(node).vnics
             interface = vnics[round_.which % len(vnics)].interface
         targets = plan_targets(before)
-        began, wall = self._clock.now(), self._clock.wall()
+        began = self._clock.now()
+        wall = self._clock.wall()
         with _probing(self._probe_of(targets)) as prober:
             try:
                 for fault in round_.faults:

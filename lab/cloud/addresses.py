@@ -167,7 +167,8 @@ def _given(call: Call, *names: str) -> dict[str, Any]:
 
 
 async def _list(kind: _Kind[_A], call: Call) -> Reply:
-    vnic_id, subnet_id = call.query.get("vnicId"), call.query.get("subnetId")
+    vnic_id = call.query.get("vnicId")
+    subnet_id = call.query.get("subnetId")
     where = "list of a VNIC" if vnic_id is not None else "list of a subnet"
     _require(kind, call, subnet_id or _subnet_of(call, vnic_id), "list", where)
     if "ipAddress" in call.query:
@@ -204,7 +205,8 @@ async def _get(kind: _Kind[_A], call: Call) -> Reply:
 async def _create(kind: _Kind[_A], call: Call) -> Reply:
     names = {**kind.fields, **kind.origin}
     body = _given(call, *names, "vnicId", "subnetId", "ipAddress", "lifetime")
-    vnic_id, subnet_id = typed(body, "vnicId", str), typed(body, "subnetId", str)
+    vnic_id = typed(body, "vnicId", str)
+    subnet_id = typed(body, "subnetId", str)
     _require(kind, call, subnet_id or _subnet_of(call, vnic_id), "create")
     record = await call.cloud.create_address(
         kind.kind,

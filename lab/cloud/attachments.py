@@ -71,7 +71,8 @@ async def attach_vnic(call: Call) -> Reply:
     body = call.body("createVnicDetails", "instanceId", "displayName")
     given = typed(body, "createVnicDetails", dict) or {}
     details = call.known(given, *_VNIC_FIELDS, "subnetId", "nsgIds", "assignPublicIp")
-    instance_id, subnet_id = typed(body, "instanceId", str), typed(details, "subnetId", str)
+    instance_id = typed(body, "instanceId", str)
+    subnet_id = typed(details, "subnetId", str)
     nsg_ids = typed(details, "nsgIds", list)
     permissions = ["INSTANCE_ATTACH_SECONDARY_VNIC", "VNIC_ATTACH", "VNIC_CREATE", "SUBNET_ATTACH"]
     if nsg_ids:

@@ -136,7 +136,8 @@ class Authenticator:
         if signature.key_id.startswith("ST$"):
             principal, key = self._token(signature.key_id.removeprefix("ST$"), self.clock() + request.shift)
         elif signature.key_id in self._users:
-            principal, key = Principal(self._users[signature.key_id], USER), self._pki.user_key
+            principal = Principal(self._users[signature.key_id], USER)
+            key = self._pki.user_key
         else:
             raise not_authenticated()
         _verify(key, request, signature)

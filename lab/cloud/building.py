@@ -97,7 +97,8 @@ async def _add_security_list(call: Call, key: str, body: Body) -> None:
 
 async def _update_security_list(call: Call) -> Reply:
     call.require(COMPARTMENT_ID, "SECURITY_LIST_UPDATE")
-    cloud, old = call.cloud, find(call.cloud.security_lists, call.path["id"], call.if_match)
+    cloud = call.cloud
+    old = find(call.cloud.security_lists, call.path["id"], call.if_match)
     body = call.body(*_RULES, "displayName", "freeformTags", "definedTags")
     await cloud.put_security_list(changed(old, rules=_list_rules(call, body, old.rules)))
     if body.keys() - _RULES.keys():
@@ -113,7 +114,8 @@ async def _update_subnet(call: Call) -> Reply:
 
 
 async def _add_subnet(call: Call, _: str, body: Body) -> None:
-    cidr, is_private = _network(call.cloud, body["cidrBlock"]), body.get("prohibitPublicIpOnVnic", False)
+    cidr = _network(call.cloud, body["cidrBlock"])
+    is_private = body.get("prohibitPublicIpOnVnic", False)
     await call.cloud.add_subnet(
         body["displayName"], cidr, body["routeTableId"], body["securityListIds"], private=is_private
     )
@@ -124,7 +126,8 @@ def _image_for(shape: str) -> str:
 
 
 def _check_shape(instance: Body) -> None:
-    shape, image = instance["shape"], instance["sourceDetails"]["imageId"]
+    shape = instance["shape"]
+    image = instance["sourceDetails"]["imageId"]
     if image != _image_for(shape):
         raise invalid(f"Shape {shape} is not valid for image {image}.")
 
@@ -148,7 +151,8 @@ async def _launch(call: Call, key: str, body: Body) -> None:
 
 async def _update_instance(call: Call) -> Reply:
     call.require(COMPARTMENT_ID, "INSTANCE_UPDATE")
-    cloud, old = call.cloud, find(call.cloud.instances, call.path["id"], call.if_match)
+    cloud = call.cloud
+    old = find(call.cloud.instances, call.path["id"], call.if_match)
     if old.id not in cloud.given:
         raise invalid("The lab updates only instances that a client has launched.")
     body = call.body(*_HARDWARE, *_SETTINGS)
@@ -203,7 +207,8 @@ class _Kind(NamedTuple):
 
     async def create(self, call: Call) -> Reply:
         call.require(COMPARTMENT_ID, f"{self.name}_CREATE")
-        cloud, body = call.cloud, call.body("compartmentId", "vcnId", "displayName", *self.keys)
+        cloud = call.cloud
+        body = call.body("compartmentId", "vcnId", "displayName", *self.keys)
         if body.get("compartmentId") != COMPARTMENT_ID or body.get("vcnId", cloud.vcn_id) != cloud.vcn_id:
             raise not_found()
         key = ocid(self.title.lower(), body.get("displayName", ""))

@@ -247,7 +247,8 @@ def parse_rule(call: Call, data: Mapping[str, Any]) -> SecurityRule:
     end, other = ("source", "destination") if direction == "INGRESS" else ("destination", "source")
     if other in data or f"{other}Type" in data:
         raise invalid(f"A security rule with the direction {direction} cannot have a {other}.")
-    peer, peer_type = typed(data, end, str), _one_of(data, f"{end}Type", get_args(PeerType))
+    peer = typed(data, end, str)
+    peer_type = _one_of(data, f"{end}Type", get_args(PeerType))
     protocol = typed(data, "protocol", str)
     if not peer or not protocol:
         raise missing(f"A security rule needs {end} and protocol.")
@@ -260,7 +261,8 @@ def parse_rule(call: Call, data: Mapping[str, Any]) -> SecurityRule:
             raise invalid(f"{peer!r} is not a CIDR block.") from error
     options = _options(call, data, protocol)
     ports, source_ports = (_ports(typed(options, key, dict)) for key in _RANGES)
-    stateless, description = typed(data, "isStateless", bool), typed(data, "description", str)
+    stateless = typed(data, "isStateless", bool)
+    description = typed(data, "description", str)
     return SecurityRule(
         direction, protocol, peer, peer_type, ports, stateless, description, source_ports, _icmp(options)
     )

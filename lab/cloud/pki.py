@@ -159,7 +159,8 @@ class _Authority:
 
 
 def _load(stem: Path) -> Identity | None:
-    certificate, key = stem.with_suffix(".pem"), stem.with_suffix(".key")
+    certificate = stem.with_suffix(".pem")
+    key = stem.with_suffix(".key")
     if not (certificate.exists() and key.exists()):
         return None
     pem = certificate.read_bytes()

@@ -238,7 +238,8 @@ class _Tokens:
 
     def __init__(self, text: str) -> None:
         self._items: list[tuple[Literal["string", "word", "mark"], str]] = []
-        position, end = 0, len(text.rstrip())
+        position = 0
+        end = len(text.rstrip())
         while position < end:
             match = _TOKEN.match(text, position)
             if match is None:
@@ -328,7 +329,8 @@ def parse_statement(text: str, subject_type: str = "dynamic-group") -> Statement
     by: Literal["id", "name"] = "name"
     domain = DEFAULT_DOMAIN
     if tokens.accept("id"):
-        by, subject = "id", tokens.take("word")
+        by = "id"
+        subject = tokens.take("word")
     else:
         subject = tokens.take("word", "string")
         if tokens.accept("/"):

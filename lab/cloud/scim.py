@@ -115,7 +115,9 @@ async def list_groups(call: Call) -> Reply:
         match = _FILTER.fullmatch(call.query["filter"])
         if match is None:
             raise invalid(f"The filter {call.query['filter']!r} is not one that the lab knows.")
-        attribute, test, value = match[1].lower(), match[2].lower(), re.sub(r"\\(.)", r"\1", match[3]).lower()
+        attribute = match[1].lower()
+        test = match[2].lower()
+        value = re.sub(r"\\(.)", r"\1", match[3]).lower()
         field = {"displayname": "name", "id": "scim_id", "ocid": "id"}[attribute]
         found = [g for g in found if _MATCHES[test](getattr(g, field).lower(), value)]
     start = _number(call, "startIndex", 1, 1)
@@ -177,7 +179,8 @@ async def patch_group(call: Call) -> Reply:
         raise missing(f"The attribute schemas must be [{_PATCH_SCHEMA}].")
     fields = {}
     for operation in typed(body, "Operations", list) or []:
-        path, value = operation.get("path"), operation.get("value")
+        path = operation.get("path")
+        value = operation.get("value")
         known = str(operation.get("op")).lower() in ("replace", "add") and path in _FIELDS and isinstance(value, str)
         if not known:
             raise invalid(f"The operation {operation} is not one that the lab knows.")

@@ -30,7 +30,8 @@ from lab.topology import API_ADDRESS, METADATA_ADDRESS
 
 MTU = 9000
 SINK = "cvlsink"
-_OWN_SUBNET_PREFERENCE, _ROUTE_TABLE_PREFERENCE = 50, 51
+_OWN_SUBNET_PREFERENCE = 50
+_ROUTE_TABLE_PREFERENCE = 51
 _EMPTY_VIEW = View((), (), (), ())
 
 OnMoved = Callable[[str, str, int], None]

@@ -28,7 +28,10 @@ from lab.paths import VCN_NETNS
 from lab.topology import Topology, mac
 
 _MTU = 1500
-_OWN_SUBNET_PREFERENCE, _ROUTES_PREFERENCE, _FIRST_TABLE, _MAIN = 50, 51, 1001, 254
+_OWN_SUBNET_PREFERENCE = 50
+_ROUTES_PREFERENCE = 51
+_FIRST_TABLE = 1001
+_MAIN = 254
 _ETH_P_ARP = 0x0806
 # Extracts the sender's MAC and IP address from an Ethernet frame with an ARP packet.
 _ARP_SENDER = struct.Struct("!22x6s4s")

@@ -15,8 +15,11 @@ from lab.fabric import ns
 from lab.fabric.plan import port_name
 from lab.fabric.view import Port
 
-UPLINK, UPLINK_HOST = "cvlup0", "cvlup1"
-UPLINK_ADDRESS, UPLINK_HOST_ADDRESS, UPLINK_PREFIX = "198.18.255.1", "198.18.255.2", 30
+UPLINK = "cvlup0"
+UPLINK_HOST = "cvlup1"
+UPLINK_ADDRESS = "198.18.255.1"
+UPLINK_HOST_ADDRESS = "198.18.255.2"
+UPLINK_PREFIX = 30
 
 
 def sysctl(key: str, value: int) -> None:

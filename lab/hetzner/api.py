@@ -42,7 +42,8 @@ class RateLimit:
         self.refill()
 
     def refill(self) -> None:
-        self._left, self._counted = float(HOURLY_LIMIT), time.monotonic()
+        self._left = float(HOURLY_LIMIT)
+        self._counted = time.monotonic()
 
     def take(self) -> None:
         """Count a request. Raises HetznerError if the bucket is empty."""
@@ -130,7 +131,8 @@ def create_api(
             limit.take()
             status, content = await _answer(project, request, await request.body())
         except HetznerError as error:
-            status, content = error.status, _error(error.code, error.message)
+            status = error.status
+            content = _error(error.code, error.message)
         except ClientDisconnect:
             return
         headers = limit.headers()

@@ -16,7 +16,9 @@ Resource = dict[str, Any]
 # The seconds that assigning or unassigning a floating IP takes. Hetzner publishes no figure; with this one, `hcloud`
 # has to poll more than once.
 ACTION_SECONDS = 0.8
-_FIRST_SERVER, _FIRST_FLOATING_IP, _FIRST_ACTION = 51000001, 72000001, 9000000001
+_FIRST_SERVER = 51000001
+_FIRST_FLOATING_IP = 72000001
+_FIRST_ACTION = 9000000001
 # The host parts of the floating IPs' addresses, in each subnet that the topology file marks as `outside`.
 _FLOATING_HOSTS = range(11, 19)
 

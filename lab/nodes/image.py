@@ -256,7 +256,8 @@ def _build_from_image(base: Base, name: str, scratch: Path) -> None:
 
 
 def _build_from_debian(release: str, name: str, scratch: Path) -> None:
-    debian, shaping = release, []
+    debian = release
+    shaping = []
     if shape := SHAPES.get(release):
         enterprise = scratch / "enterprise"
         _write(enterprise, _shape_files(release))

@@ -69,5 +69,6 @@ def _entry(rule: Mapping[str, Any], members: Mapping[str, Iterable[Network]]) ->
         prefix = rule["remote_ip_prefix"]
         sources = (ip_network(prefix, strict=False) if prefix else _ANYWHERE[rule["ethertype"]],)
     # Only use a rule's port range for TCP and UDP. For ICMP, Neutron stores the type and the code in those fields.
-    low, high = rule["port_range_min"], rule["port_range_max"]
+    low = rule["port_range_min"]
+    high = rule["port_range_max"]
     return Entry(sources, number, (low, high) if low is not None and number in (6, 17) else None)

@@ -60,7 +60,8 @@ class Process:
             "TMPDIR": str(directory / "tmp"),
             **variables,
         }
-        python, serve = installation.programs() / "bin/python", seed / "programs/serve.py"
+        python = installation.programs() / "bin/python"
+        serve = seed / "programs/serve.py"
         with listener, self._log.open("ab") as output:
             self.process = subprocess.Popen(
                 [str(python), str(serve), module or f"{name}.wsgi.api", str(listener.fileno())],

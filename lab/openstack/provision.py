@@ -43,7 +43,8 @@ def _physical(name: str) -> dict[str, str]:
 
 def _connect(plane: Plane, networks: list[Network]) -> None:
     """Create a router between the project's networks, with an external network for floating IPs."""
-    admin, member = plane.connect("admin").network, plane.connect("member").network
+    admin = plane.connect("admin").network
+    member = plane.connect("member").network
     public = admin.create_network(name="public", is_router_external=True, **_physical("public"))
     admin.create_subnet(name="public", network_id=public.id, ip_version=4, cidr=_EXTERNAL, is_dhcp_enabled=False)
     router = member.create_router(name="gateway", external_gateway_info={"network_id": public.id})
@@ -72,7 +73,8 @@ def _server(
     device_id = str(uuid.uuid5(uuid.NAMESPACE_DNS, f"{instance.name}.{shape.name}"))
     nics = []
     for vnic in instance.vnics:
-        subnet, network = shape.subnet(vnic.subnet), networks[vnic.subnet]
+        subnet = shape.subnet(vnic.subnet)
+        network = networks[vnic.subnet]
         port = launch(
             plane, network, str(vnic.address), device_id=device_id, mac_address=vnic.mac,
             security_group_ids=[groups[vnic.subnet]],

@@ -26,7 +26,8 @@ class Tenancy:
     """
 
     def __init__(self, status: Status) -> None:
-        self._network, self._identity = client(oci.core.VirtualNetworkClient), client(oci.identity.IdentityClient)
+        self._network = client(oci.core.VirtualNetworkClient)
+        self._identity = client(oci.identity.IdentityClient)
         self._compartment = ocid("compartment", "cloudvip")
         self._vnics = {f"{node.name} {vnic.interface}": vnic.vnic_id for node in status.nodes for vnic in node.vnics}
 
@@ -64,7 +65,8 @@ class Tenancy:
     def _interfaces(self) -> dict[str, Any]:
         found = {}
         for name, vnic_id in self._vnics.items():
-            vnic, update = self._network.get_vnic(vnic_id).data, partial(self._network.update_vnic, vnic_id)
+            vnic = self._network.get_vnic(vnic_id).data
+            update = partial(self._network.update_vnic, vnic_id)
             if vnic.skip_source_dest_check:
                 found[f"source check of {name}"] = partial(update, {"skipSourceDestCheck": False})
             if vnic.nsg_ids:

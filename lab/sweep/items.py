@@ -126,7 +126,8 @@ def of_cib(node: str) -> Iterator[Item]:
         undo = f"pcs {command} delete {name}" if element.tag == "primitive" else f"cibadmin --delete --xpath {xpath}"
         yield replace(_by_commands("CIB object", name, node, undo, f"cibadmin --query --xpath {xpath}"), node="")
     for pair in root.iterfind("crm_config//nvpair"):
-        name, value = pair.attrib["name"], quote(pair.attrib["value"])
+        name = pair.attrib["name"]
+        value = quote(pair.attrib["value"])
         change = f"crm_attribute --name {name}"
         # To break a boolean cluster property, invert it. Deleting it would have no effect if its value equals the
         # default.

@@ -23,10 +23,14 @@ from lab.probe import NS_PER_S, Probe, plan_targets
 from lab.shell import attempt, exec_in
 from lab.sweep.items import Item
 
-REPAIRED, REPORTED, HARMLESS, FAILED = "repaired", "reported", "harmless", "FAILED"
+REPAIRED = "repaired"
+REPORTED = "reported"
+HARMLESS = "harmless"
+FAILED = "FAILED"
 _CONNECTIONS = 50
 # Timeouts in seconds: for the cluster to become healthy, and for cloudvip's daemons to restore a removed setting.
-_WITHIN, _NOTICED = 120.0, 1.0
+_WITHIN = 120.0
+_NOTICED = 1.0
 _POLL = 0.25
 
 
@@ -60,7 +64,8 @@ class Sweep:
     """
 
     def __init__(self, control: Control, play: Sequence[str]) -> None:
-        self._control, self._play = control, play
+        self._control = control
+        self._play = play
         self.nodes = [node.name for node in control.status().nodes]
         self._await_well()
         self.holder = min(self._holders())
@@ -180,7 +185,8 @@ class Sweep:
 
     def _cut_the_power(self) -> None:
         """Cut the active node's power, check that VIPs, routing, services and connections fail over, and boot it."""
-        status, before = self._control.status(), _status(self.holder)
+        status = self._control.status()
+        before = _status(self.holder)
         standbys = [node for node in self.nodes if node != self.holder]
         with contextlib.ExitStack() as stack:
             opened = stack.enter_context(held(status.flows[0], _CONNECTIONS)) if "connections" in before else None

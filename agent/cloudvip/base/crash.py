@@ -84,7 +84,8 @@ def _frames(error: BaseException) -> List[str]:
 
 def report(error: BaseException) -> str:
     """Log an exception to the journal, with a rate limit for repeats, and return its one-line description."""
-    text, now = describe(error), time.monotonic()
+    text = describe(error)
+    now = time.monotonic()
     if now - _logged.get(text, -_REPEAT_SECONDS) >= _REPEAT_SECONDS:
         _logged.clear()
         _logged[text] = now

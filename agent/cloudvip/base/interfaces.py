@@ -202,7 +202,8 @@ def _owns_address(interface: VipInterface, link: KernelLink, current: KernelStat
 
 
 def _routes(interface: VipInterface, link: KernelLink, current: KernelState) -> List[KernelRoute]:
-    name, subnet = link.name, ipaddress.ip_network((interface.address, interface.prefix), strict=False)
+    name = link.name
+    subnet = ipaddress.ip_network((interface.address, interface.prefix), strict=False)
     # The route's source marks the primary address as added by us, so that plan() can remove it later.
     source = interface.address if interface.mtu and _owns_address(interface, link, current) else ""
     routes = [KernelRoute(interface.table, str(subnet), "", name, source)]
@@ -391,7 +392,8 @@ def as_command(line: str) -> str:
 def without_leftovers(desired: Sequence[VipInterface], current: KernelState) -> KernelState:
     """Return the kernel's state without the rules and routes of removed VIPs and interfaces, which no reply uses."""
     wanted = [rule for interface in desired for rule in _rules(interface, main_first=False)]
-    sources, tables = {rule.source for rule in wanted}, {(rule.table, ":" in rule.source) for rule in wanted}
+    sources = {rule.source for rule in wanted}
+    tables = {(rule.table, ":" in rule.source) for rule in wanted}
     return current._replace(
         # A rule for a whole network may match a VIP.
         rules=frozenset(r for r in current.rules if r.source in sources or r.source == "all" or "/" in r.source),
@@ -568,7 +570,8 @@ class InterfaceConfigurator(Ip):
             if lines and lines != tried:
                 # `ip` infers the address family of a route, but needs -6 for an IPv6 rule.
                 ipv6 = [line for line in lines if line.startswith("rule ") and ":" in line]
-                tried, problem = lines, self.batch([line for line in lines if line not in ipv6])
+                tried = lines
+                problem = self.batch([line for line in lines if line not in ipv6])
                 problem += self.batch(ipv6, "-6") if ipv6 else ""
                 done += lines
             elif absent(desired, current) and deadline.remaining() > 0:

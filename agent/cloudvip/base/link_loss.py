@@ -27,7 +27,8 @@ class LinkLoss(NamedTuple):
 
 def link_loss(config: Config, snapshot: LinkSnapshot, netdev: Netdev) -> LinkLoss:
     """Return the effects of losing the links of a snapshot. Raises NetdevError and ProcessError."""
-    interfaces, lost = netdev.read(), set(snapshot.links)
+    interfaces = netdev.read()
+    lost = set(snapshot.links)
     others = [each for each in interfaces if each.carrier and each.name not in (LOOPBACK, *lost)]
     return LinkLoss(
         (config.site.get("addresses") or {}).get(config.node) in snapshot.addresses,

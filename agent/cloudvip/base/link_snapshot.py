@@ -17,7 +17,8 @@ from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.netdev import Ip, Netdev, NetdevError
 
 # Seconds to wait for the carrier and a network manager, and then again until the kernel accepts all commands.
-_SECONDS, _PAUSE = 15.0, 0.2
+_SECONDS = 15.0
+_PAUSE = 0.2
 # The protocols of configured routes, besides numbers. Router advertisements and routing daemons restore their own.
 _CONFIGURED = ("boot", "dhcp", "kernel", "static")
 # Words that `ip route show` prints and `ip route add` does not accept.

@@ -1,4 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The kinds of moves that the health service makes."""
 
-RECOVERY, GIVING_WAY, FAILBACK = "recovery", "giving way", "failback"
+RECOVERY = "recovery"
+GIVING_WAY = "giving way"
+FAILBACK = "failback"

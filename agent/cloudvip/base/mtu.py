@@ -37,9 +37,11 @@ class Mtus:
 
     def prepare(self, current: KernelState) -> List[str]:
         """Store the MTUs that are about to change, and return the `ip -batch` commands. Raises OSError."""
-        stored, wanted = self._state.read(_CHANGED) or {}, self._by_link(current)
+        stored = self._state.read(_CHANGED) or {}
+        wanted = self._by_link(current)
         own = [current.link(each) for each in self._own]
-        changed, lines = {}, []
+        changed = {}
+        lines = []
         present = {address for link in current.links for address, _prefix in link.addresses}
         present.update(each.address for each in self._own)
         unplaced = {mtu for address, mtu in self.wanted.items() if address not in present}

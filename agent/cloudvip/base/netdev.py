@@ -264,7 +264,8 @@ class Netdev(Ip):
             if at or not _is_copy_on_loopback(interfaces, vip)
         ]
         # An error of `ip` matters only if the end state is wrong.
-        problem, now = self.batch(lines) if lines else "", self.read()
+        problem = self.batch(lines) if lines else ""
+        now = self.read()
         refused = [vip for vip, _interface in lacking if observe(now, vip) == (Presence.ELSEWHERE, LinkState.UP)]
         lines = [_addition(vip, None) for vip in refused if not _is_copy_on_loopback(now, vip)]
         # Remove a VIP from other interfaces only after adding it, so that the node never lacks it.
@@ -304,7 +305,8 @@ class Netdev(Ip):
         """
         lifetime = f"dev {LOOPBACK} valid_lft {math.ceil(seconds)} preferred_lft 0 noprefixroute"
         # These options keep the kernel from choosing the VIP as a source address.
-        ipv4, ipv6 = f"/32 {lifetime} scope host", f"/128 {lifetime} nodad"
+        ipv4 = f"/32 {lifetime} scope host"
+        ipv6 = f"/128 {lifetime} nodad"
         added = [vip for vip in vips if not _is_copy_on_loopback(interfaces, vip)]
         lines = [f"address replace {vip.address}{ipv6 if vip.ipv6 else ipv4}" for vip in added]
         problem = self.batch(lines + self._removals(_besides_loopback(interfaces), vips))

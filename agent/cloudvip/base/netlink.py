@@ -10,7 +10,9 @@ from typing import Callable, Dict, Mapping
 
 from cloudvip.base.clock import Clock, Deadline
 
-_ROUTE, NETLINK_XFRM, NETLINK_NETFILTER = 0, 6, 12
+_ROUTE = 0
+NETLINK_XFRM = 6
+NETLINK_NETFILTER = 12
 # Netlink multicast groups: links, IPv4 addresses, routes, rules and netconf, and nftables.
 _GROUPS = MappingProxyType({_ROUTE: 0x1 | 0x10 | 0x40 | 0x80 | 0x800000, NETLINK_NETFILTER: 0x40})
 # A subscription to link and IPv4 address events only.
@@ -24,7 +26,8 @@ FOREIGN, OTHER, INTERFACE = range(3)
 # The least seconds between two reads, so that a stream of events is read in batches. The first event is read at once.
 _PAUSE = 0.02
 # SO_RCVBUFFORCE, and its bytes. The default buffer overflows with a hundred events of links.
-_SET_BUFFER, _BUFFER = 33, 4 << 20
+_SET_BUFFER = 33
+_BUFFER = 4 << 20
 _ATTRIBUTE = struct.Struct("=HH")
 
 
@@ -39,7 +42,9 @@ class NetlinkWatcher:
     def __init__(self, subscribed: Mapping[int, int]) -> None:
         self.channels: Dict[socket.socket, int] = {}
         self.rate: Callable[[bytes], int] = lambda _message: INTERFACE
-        self.problem, self._has_event, self._clock = "", False, Clock()
+        self.problem = ""
+        self._has_event = False
+        self._clock = Clock()
         self._pause = Deadline(self._clock, 0.0)
         self.is_woken = False
         self._alarm, self._button = socket.socketpair()
@@ -92,7 +97,8 @@ class NetlinkWatcher:
 
     def _read(self, channel: socket.socket) -> int:
         """Empty a socket, and return the highest rating of its events."""
-        found, is_rated = FOREIGN, self.channels[channel] == _ROUTE
+        found = FOREIGN
+        is_rated = self.channels[channel] == _ROUTE
         while True:
             try:
                 message = channel.recv(8192)

@@ -140,7 +140,9 @@ def _run_with_subprocess(
 def _run_with_spawn(argv: Sequence[str], data: bytes, timeout: float) -> Tuple[Optional[int], bytes, bytes]:
     """Run a program whose input fits into any pipe. Importing subprocess would take a sixth of a monitor's time."""
     end = time.monotonic() + timeout
-    (reader, writer), (error_reader, error_writer), (source, feeder) = os.pipe(), os.pipe(), os.pipe()
+    (reader, writer) = os.pipe()
+    (error_reader, error_writer) = os.pipe()
+    (source, feeder) = os.pipe()
     with open(reader, "rb", 0), open(error_reader, "rb", 0):
         try:
             os.write(feeder, data)

@@ -51,7 +51,8 @@ def _covers(exception: str, host: str, netloc: str) -> bool:
 
 def post(server: str, target: str, headers: Dict[str, str], body: bytes, timeout: float) -> None:
     """Send a POST request, through the node's proxy if one applies. Raises CloudError, with credentials masked."""
-    proxy, endpoint = proxy_for(server, variables()), Endpoint(server)
+    proxy = proxy_for(server, variables())
+    endpoint = Endpoint(server)
     headers = dict(headers, host=endpoint.netloc)
     if proxy:
         _Proxy(proxy, server).post(target, headers, body, timeout)

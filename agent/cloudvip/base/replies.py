@@ -48,9 +48,12 @@ def chains_of(interfaces: Sequence[ReplyInterface], default_interface: str) -> C
 
     default_interface: the interface with the main table's default route; empty if there is none.
     """
-    prerouting, output = [], []
+    prerouting = []
+    output = []
     for interface in interfaces:
-        name, vips, is_ours = f'"{interface.name}"', _set(interface.vips), f"ct mark {_set([MARK, _RETURNED])}"
+        name = f'"{interface.name}"'
+        vips = _set(interface.vips)
+        is_ours = f"ct mark {_set([MARK, _RETURNED])}"
         is_unknown = f"ip saddr {_set(interface.via_main_table)} ip saddr != {_set(interface.known_networks)}"
         returned = f"iifname {name} ip saddr {vips} {is_ours}"
         # An ICMP error may come from any router, so it does not show where the client is.

@@ -23,7 +23,9 @@ LOSSES = "losses-"
 # State file with the time at which this node last fenced another node.
 HAS_FENCED = "has-fenced"
 # Prefixes of a group's state files: the audit's findings, the claim statistics, the marker of an unfinished apply().
-AUDITED, CLAIMS, APPLY_LATER = "audit-", "claims-", "due-"
+AUDITED = "audit-"
+CLAIMS = "claims-"
+APPLY_LATER = "due-"
 # Key in the audit's file: LocalNode.membership() at the last audit that the cloud has answered.
 MEMBERSHIP = "membership"
 # Prefix of the state file with the last codes of a group's monitors. It exists while Pacemaker runs the group here.
@@ -92,7 +94,8 @@ class State:
     """
 
     def __init__(self, directory: str = RUN_DIRECTORY, durable: bool = False) -> None:
-        self._directory, self._durable = directory, durable
+        self._directory = directory
+        self._durable = durable
         self.spare = _SPARE_DIRECTORY if directory == RUN_DIRECTORY else ""
 
     def path(self, name: str, suffix: str = ".json") -> str:
@@ -181,7 +184,8 @@ class State:
 
     def spool(self, folder: str, name: str, data: Any) -> None:
         """Write a file atomically into the spool subdirectory `folder`, which a service watches. Raises OSError."""
-        source, target = os.path.join(self._directory, name + ".json"), self.subdirectory(folder).path(name)
+        source = os.path.join(self._directory, name + ".json")
+        target = self.subdirectory(folder).path(name)
         os.makedirs(os.path.dirname(target), mode=0o700, exist_ok=True)
         self._write(source, data)
         os.replace(source, target)
@@ -191,7 +195,8 @@ class State:
 
     def names(self) -> List[str]:
         """Return the sorted names of the state files, without the suffix."""
-        files, has_spare = set(), self._has_spare()
+        files = set()
+        has_spare = self._has_spare()
         with contextlib.suppress(OSError):
             files.update(os.listdir(self._directory))
             files.update(os.listdir(self.spare) if has_spare else ())
@@ -200,7 +205,8 @@ class State:
 
     def remove(self, name: str) -> None:
         """Remove a state file if it exists. Raises OSError."""
-        path, present = os.path.join(self._directory, name + ".json"), self.path(name)
+        path = os.path.join(self._directory, name + ".json")
+        present = self.path(name)
         if os.path.exists(present) or os.path.islink(path):
             try:
                 if os.path.lexists(path):

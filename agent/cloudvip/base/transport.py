@@ -96,7 +96,8 @@ def parse(data: bytes, ended: bool) -> Optional[Response]:
 
     ended: whether the server has closed the connection. Raises ValueError if the data is not valid HTTP.
     """
-    status, rest = 100, data
+    status = 100
+    rest = data
     # Skip interim 1xx responses.
     while 100 <= status < 200:
         head, found, rest = rest.partition(b"\r\n\r\n")

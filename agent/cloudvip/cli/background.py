@@ -55,7 +55,8 @@ def run(work: Callable[[Foreground], int], seconds: Optional[float], output: Tex
         finally:
             os._exit(0)
     os.close(writer)
-    end, rest = None if seconds is None else time.monotonic() + seconds, b""
+    end = None if seconds is None else time.monotonic() + seconds
+    rest = b""
     try:
         while select.select([reader], [], [], None if end is None else max(0.0, end - time.monotonic()))[0]:
             part = os.read(reader, 65536)

@@ -19,7 +19,8 @@ _Parser = argparse.ArgumentParser
 _Handler = Callable[[handlers.Invocation], int]
 # Adds a command, given its name, its handler and its help.
 _AddCommand = Callable[[str, _Handler, str], _Parser]
-_JSON, _CHECK_ONLY = "print JSON", "change nothing; print what would happen, or why it would be refused"
+_JSON = "print JSON"
+_CHECK_ONLY = "change nothing; print what would happen, or why it would be refused"
 _LONGEST_REASON = 200
 
 

@@ -95,7 +95,9 @@ def _finish(result: Result, errors: TextIO) -> int:
 
 def run_apply(call: Invocation) -> int:
     """Apply a changed configuration to the groups that this node holds, or that linger here."""
-    mover, options, output = call.mover, call.options, call.output
+    mover = call.mover
+    options = call.options
+    output = call.output
     config = mover.config()
     if options.group:
         config.group(options.group)
@@ -124,7 +126,9 @@ def run_status(call: Invocation) -> int:
     from cloudvip.report.status import status_and_verdict
     from cloudvip.report.status_text import table
 
-    mover, options, output = call.mover, call.options, call.output
+    mover = call.mover
+    options = call.options
+    output = call.output
     data, verdict = status_and_verdict(mover)
     output.write((json.dumps(data, indent=2) if options.json else table(data, verdict)) + "\n")
     # With --json, always exit with 0: callers read the verdict from the JSON, and treat other statuses as no answer.
@@ -133,7 +137,9 @@ def run_status(call: Invocation) -> int:
 
 def run_audit(call: Invocation) -> int:
     """Compare this node's claims with the interfaces and the cloud. Return 1 on a mismatch, 3 if unknown."""
-    mover, options, output = call.mover, call.options, call.output
+    mover = call.mover
+    options = call.options
+    output = call.output
     if options.group:
         mover.config().group(options.group)
     from cloudvip.report.status import vip_locations
@@ -172,7 +178,9 @@ def run_reset_damping(call: Invocation) -> int:
 def run_history(call: Invocation) -> int:
     from cloudvip.report.history import history, store_new, table
 
-    mover, options, output = call.mover, call.options, call.output
+    mover = call.mover
+    options = call.options
+    output = call.output
     # Store the queued events first, so that the output does not lag behind the history service.
     store_new(mover)
     if not options.keep:
@@ -186,7 +194,9 @@ def run_doctor(call: Invocation) -> int:
     from cloudvip.report.doctor import doctor
     from cloudvip.report.verdict import NodeVerdict
 
-    mover, options, output = call.mover, call.options, call.output
+    mover = call.mover
+    options = call.options
+    output = call.output
     findings = doctor(mover, options.wait)
     verdict = NodeVerdict(findings)
     if options.json:
@@ -216,9 +226,12 @@ def run_interfaces(call: Invocation) -> int:
     )
     from cloudvip.base.mtu import Mtus
 
-    mover, options, output = call.mover, call.options, call.output
+    mover = call.mover
+    options = call.options
+    output = call.output
     config = mover.config()
-    desired, mtus = vip_interfaces(config.file), Mtus(config.file, mover.state)
+    desired = vip_interfaces(config.file)
+    mtus = Mtus(config.file, mover.state)
     interfaces = InterfaceConfigurator(mover.clock)
     if options.action == "apply":
         is_repeat = options.periodic and mover.state.read(_APPLIED) is not None
@@ -235,7 +248,8 @@ def run_interfaces(call: Invocation) -> int:
     current = interfaces.read(desired)
     for interface in desired:
         link = current.link(interface)
-        name, vips = link.name if link else interface.mac, ", ".join(interface.vips)
+        name = link.name if link else interface.mac
+        vips = ", ".join(interface.vips)
         what = (
             f"{interface.address}/{interface.prefix}, table" if interface.mtu else "configured by something else, table"
         )
@@ -248,7 +262,9 @@ def run_interfaces(call: Invocation) -> int:
 
 
 def run_token(call: Invocation) -> int:
-    mover, options, output = call.mover, call.options, call.output
+    mover = call.mover
+    options = call.options
+    output = call.output
     config = mover.config()
     driver = mover.cloud(config)
     if options.subcommand == "refresh":
@@ -262,7 +278,8 @@ def run_token(call: Invocation) -> int:
     if "token_seconds_left" not in facts:
         output.write("this cloud needs no token\n")
         return 0
-    age, left = facts["token_age_seconds"], facts["token_seconds_left"]
+    age = facts["token_age_seconds"]
+    left = facts["token_seconds_left"]
     output.write("no token\n" if left is None else f"{duration(age)} old, {duration(left)} left\n")
     return 0 if left and left > 0 else 1
 
@@ -356,7 +373,8 @@ def run_health(call: Invocation) -> int:
 def run_router(call: Invocation) -> int:
     from cloudvip.core.router import kernel, settings, sync, watch
 
-    mover, command = call.mover, call.options.subcommand
+    mover = call.mover
+    command = call.options.subcommand
     if command == "watch":
         watch.watch(mover)
     if command == "sync":

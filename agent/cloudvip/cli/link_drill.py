@@ -27,14 +27,16 @@ _REFUSED = 4
 # Seconds until the link goes down, in which the caller gets its answer over that link.
 _DELAY = 5
 # Seconds: the timeout for arming the unit, and the polling interval.
-_ARMING, _PAUSE = 20.0, 0.1
+_ARMING = 20.0
+_PAUSE = 0.1
 # A disk that is cut off may fail for good. If it is the boot volume, the restoration cannot even start.
 _STORAGE = {3260: "iSCSI", 4420: "NVMe over TCP", 10809: "NBD"}
 
 
 def run(call: Invocation) -> int:
     """Run a subcommand, and return the exit status. Raises ConfigError, NetdevError, ProcessError and OSError."""
-    mover, options = call.mover, call.options
+    mover = call.mover
+    options = call.options
     if options.subcommand == "restore":
         return _restore(call)
     config = mover.config()
@@ -107,7 +109,8 @@ def _arm(interface: str, seconds: float, clock: Clock) -> float:
 
 def _restore(call: Invocation) -> int:
     """Restore the saved link, or rehearse that. The playbook reads the outcome from the journal."""
-    mover, is_rehearsal = call.mover, call.options.rehearse
+    mover = call.mover
+    is_rehearsal = call.options.rehearse
     saved = mover.state.read(_NAME)
     try:
         if saved is None:

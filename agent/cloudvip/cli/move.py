@@ -26,7 +26,8 @@ _REFUSED = 4
 
 def run(call: Invocation) -> int:
     """Move the selected groups, and return the exit status. Raises ConfigError."""
-    mover, options = call.mover, call.options
+    mover = call.mover
+    options = call.options
     if options.at_shutdown and not is_shutting_down():
         return 0
     config = mover.config()
@@ -64,14 +65,16 @@ def _groups(mover: Mover, config: Config, group: str, target: str) -> List[str]:
 
 def _plan(call: Invocation, config: Config, groups: Sequence[str]) -> Dict[str, Steering]:
     """Return a Steering for each group that is not on the target yet. Raises MoveError and ProcessError."""
-    mover, target = call.mover, call.options.to
+    mover = call.mover
+    target = call.options.to
     nodes = sorted({config.node, *peers(config).values()})
     if target and target not in nodes:
         raise MoveError(f"--to {target!r}: expected a node of the cluster: {', '.join(nodes)}")
     if not groups:
         call.output.write("this node holds no group\n")
         return {}
-    steerings, targets = {}, MoveTargets(active_engine(config), mover, config, call.options.at_shutdown)
+    steerings = {}
+    targets = MoveTargets(active_engine(config), mover, config, call.options.at_shutdown)
     for group in groups:
         steering = _steering(call, config, group, targets)
         if steering.source == target:
@@ -82,7 +85,8 @@ def _plan(call: Invocation, config: Config, groups: Sequence[str]) -> Dict[str, 
 
 
 def _steering(call: Invocation, config: Config, group: str, targets: MoveTargets) -> Steering:
-    engine, options = active_engine(config), call.options
+    engine = active_engine(config)
+    options = call.options
     if not options.force:
         try:
             return targets.steering(group, options.to)

@@ -22,7 +22,8 @@ from cloudvip.policy.fitness import fitness_of, probe
 # Seconds to wait for a temporary objection to clear. A standby needs a few to sync the connections of a new holder.
 _WAIT_SECONDS = 20.0
 # Seconds between two polls for answers, and until a node that publishes nothing counts as down.
-_PAUSE, _SILENCE = 0.2, 8.0
+_PAUSE = 0.2
+_SILENCE = 8.0
 _SILENT = Fitness((UNFIT,), "it does not answer (start it; if it is up, run cloudvip doctor there)", temporary=False)
 _SLOW = Fitness((UNFIT,), "it has not finished examining itself (see cloudvip doctor there)", temporary=False)
 
@@ -34,7 +35,9 @@ class MoveTargets:
     """
 
     def __init__(self, engine: Engine, mover: Mover, config: Config, at_shutdown: bool = False) -> None:
-        self._engine, self._mover, self._config = engine, mover, config
+        self._engine = engine
+        self._mover = mover
+        self._config = config
         self._deadline = Deadline(mover.clock, _WAIT_SECONDS)
         self._seconds = _WAIT_SECONDS if at_shutdown else ANSWER_TIMEOUT
         self._queried: Set[str] = set()
@@ -43,7 +46,9 @@ class MoveTargets:
 
     def steering(self, group: str, wanted: str) -> Steering:
         """Return the Steering that moves a group to `wanted`, or to any able node if it is empty. Raises MoveError."""
-        engine, mover, config = self._engine, self._mover, self._config
+        engine = self._engine
+        mover = self._mover
+        config = self._config
         others = sorted(peers(config).values())
         try:
             steering = engine.steering(mover, config, group, wanted)
@@ -78,7 +83,8 @@ class MoveTargets:
                 raise MoveError(f"a run has not finished moving VIPs out of group {name}: run site.yml")
         while True:
             found = self._rejected(group, source, nodes)
-            fitness, able = self._fitness(group), [node for node in nodes if node not in found]
+            fitness = self._fitness(group)
+            able = [node for node in nodes if node not in found]
             failing = [node for node in able if loses_service(fitness[node], fitness.get(source, Fitness()))]
             if len(failing) < len(able) or (able and may_retry):
                 return [node for node in able if node not in failing] or able
@@ -100,7 +106,10 @@ class MoveTargets:
 
     def _query(self, nodes: Sequence[str]) -> None:
         """Have `nodes` run doctor, and wait until each has published the result or counts as down."""
-        mover, config, token, began = self._mover, self._config, new_token(), self._mover.clock.monotonic()
+        mover = self._mover
+        config = self._config
+        token = new_token()
+        began = self._mover.clock.monotonic()
         self._queried = set(nodes)
         awaited = others = self._queried - {config.node}
         with contextlib.closing(self._engine.exchange(mover, config)) as exchange:

@@ -20,7 +20,8 @@ from cloudvip.clouds.timed_tie_breaker import TimedFenceDriver
 
 FILE = "/etc/cloudvip/fence-devices.json"
 DIRECTORY = "/usr/sbin"
-ON, OFF = "on", "off"
+ON = "on"
+OFF = "off"
 # A fence agent's exit status for "the machine is off". An invalid option gives the same status.
 _IS_OFF = 2
 
@@ -63,7 +64,8 @@ class DevicePower(Power):
         status, output = self._run(instance_id, "status", min(ANSWER_SECONDS, deadline.remaining()))
         if status != 0 and not (status == _IS_OFF and "status: off" in output.lower()):
             raise self._failure(instance_id, status, output)
-        self.queried_uptime, self.response_time = self.clock.uptime(), self.clock.now()
+        self.queried_uptime = self.clock.uptime()
+        self.response_time = self.clock.now()
         return OFF if status else ON
 
     def act(self, instance_id: str, action: str, deadline: Deadline, abort_reason: AbortReason = str) -> str:
@@ -77,7 +79,8 @@ class DevicePower(Power):
     def _run(self, node: str, action: str, seconds: float) -> Tuple[int, str]:
         if node not in self.devices:
             raise CloudError(ErrorKind.FATAL, f"there is no fence device for {node}")
-        device, deadline = self.devices[node], Deadline(self.clock, seconds)
+        device = self.devices[node]
+        deadline = Deadline(self.clock, seconds)
         options = dict(device.options, action=action)
         for name in false_options(device.options):
             if device.agent not in self._metadata:

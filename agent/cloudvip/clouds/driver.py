@@ -94,7 +94,8 @@ class Location(NamedTuple):
 
 def unknown_location(error: CloudError) -> Location:
     """Return the UNKNOWN location for a VIP whose lookup failed with `error`."""
-    refused, permanent = error.kind is ErrorKind.PERMISSION, error.kind is ErrorKind.FATAL
+    refused = error.kind is ErrorKind.PERMISSION
+    permanent = error.kind is ErrorKind.FATAL
     return Location(Presence.UNKNOWN, str(error), refused=refused, permanent=permanent, remedy=error.remedy)
 
 

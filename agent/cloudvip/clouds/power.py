@@ -96,7 +96,8 @@ class Power(abc.ABC):
         instance may still be running.
         """
         problem = CloudError(ErrorKind.RETRYABLE, "no time left")
-        pause, is_sent = _PAUSE, False
+        pause = _PAUSE
+        is_sent = False
         states = set()
         while deadline.remaining() > 0:
             try:
@@ -105,7 +106,8 @@ class Power(abc.ABC):
                 is_done = found in goal.done
                 if not is_done and found not in goal.under_way + goal.dead_ends:
                     raise_if_aborted(veto_reason)
-                    found, is_sent = self.act(instance_id, goal.action, deadline, abort_reason), True
+                    found = self.act(instance_id, goal.action, deadline, abort_reason)
+                    is_sent = True
                 elif found in goal.graceful and not is_sent:
                     is_sent = True
                     # Ignore a rejection, because the action in progress also leads to the goal.
@@ -134,14 +136,17 @@ class Power(abc.ABC):
 
         Stale reads may still show the states from before the start, so the result depends on the order of the states.
         """
-        problem, was_down, was_booting = "", False, False
+        problem = ""
+        was_down = False
+        was_booting = False
         while deadline.remaining() > 0:
             try:
                 found = self.state(instance_id, deadline)
             except CloudError as error:
                 problem = problem or f"its state is unknown: {error}"
             else:
-                is_on, is_off = found in self.on.done, found in self.off.done
+                is_on = found in self.on.done
+                is_off = found in self.off.done
                 if is_on and was_down:
                     return ""
                 problem = "" if is_on else f"it is {found}"

@@ -15,10 +15,13 @@ _TRIED = "fencing"
 _ATTEMPT_TTL = 600.0
 # The cluster delays the fencing by one node of a pair by ten seconds. A node whose first state query succeeds within
 # _PROMPT_SECONDS sends its stop immediately. Otherwise it waits _PEER_START_SECONDS, until the other has begun too.
-_PROMPT_SECONDS, _PEER_START_SECONDS = 4.0, 25.0
+_PROMPT_SECONDS = 4.0
+_PEER_START_SECONDS = 25.0
 # Time slots, in seconds of a clock that both nodes read. Each node owns the first _SLOT_SECONDS of its _HALF_PERIOD.
 # It must send within _SEND_SECONDS, so that the stop takes effect before the other node's half begins.
-_HALF_PERIOD, _SLOT_SECONDS, _SEND_SECONDS = 20.0, 8.0, 4.0
+_HALF_PERIOD = 20.0
+_SLOT_SECONDS = 8.0
+_SEND_SECONDS = 4.0
 
 
 class TimedTieBreaker(TieBreaker):
@@ -62,7 +65,8 @@ class TimedFenceDriver(FenceDriver):
 
     def __init__(self, power: Power, own_instance_id: str, nodes: Dict[str, str], node: str, state: State) -> None:
         super().__init__(power, own_instance_id, nodes)
-        self._node, self._state = node, state
+        self._node = node
+        self._state = state
 
     def tie_breaker(self) -> Optional[TimedTieBreaker]:
         """Return a tie-breaker for a two-node cluster. Larger clusters need none: only the side with quorum fences."""

@@ -96,7 +96,8 @@ def _found(mover: Mover, config: Config, group: Group, seconds: float) -> Option
 def forget_changed_adoptions(mover: Mover) -> None:
     """Delete a guest's claims of changed groups that have no resource yet. Their addresses are still the owner's."""
     for name in filter(mover.awaits_resource, mover.state.claimed_groups()):
-        claim, group = mover.state.held(name), mover.group(name)
+        claim = mover.state.held(name)
+        group = mover.group(name)
         if claim and (group is None or group.revision != claim.revision):
             mover.state.remove_claim(name)
 
@@ -107,7 +108,8 @@ def drop_outdated_adoption(mover: Mover, name: str, seconds: float) -> bool:
     The engine has released only their former group, and would find the new one on two nodes. Likewise, a
     foreign engine releases no group for which it has no resource yet. Raises ConfigError and NetdevError.
     """
-    config, claim = mover.config(), mover.state.claim(name)
+    config = mover.config()
+    claim = mover.state.claim(name)
     regrouped = {address for old, left in config.former_groups.items() if old != name for address in left}
     if claim is None or predecessors(config, mover.state, name):
         return False

@@ -96,7 +96,8 @@ def _repair(mover: Mover, name: str, seconds: float, split: _Split, may_be_split
     except (BusyError, OSError):
         return result
     with lock, StallGuard(mover.clock, mover.stall_limit) as guard:
-        claim, work = mover.state.held(name), Work(Deadline(mover.clock, seconds), str, {})
+        claim = mover.state.held(name)
+        work = Work(Deadline(mover.clock, seconds), str, {})
         try:
             if claim:
                 work = work._replace(abort_reason=lambda: guard.stalled() or lock.released())
@@ -111,7 +112,8 @@ def _repair(mover: Mover, name: str, seconds: float, split: _Split, may_be_split
 
 def _decide(claim: Claim, assigned: ClaimLocations, no_reclaim: Container[str]) -> Decision:
     """Decide what the audit does, given the locations of Claim.assigned(). no_reclaim: see decide_audit()."""
-    free, foreign = assigned.unclaimed(claim), assigned.foreign()
+    free = assigned.unclaimed(claim)
+    foreign = assigned.foreign()
     seen = [
         s._replace(
             cloud=place.presence,
@@ -130,9 +132,14 @@ class _RepairingAudit:
     """One audit that may repair: query the cloud, and act on the response. The caller holds the group's lock."""
 
     def __init__(self, mover: Mover, claim: Claim, work: Work, split: _Split, may_be_split: bool) -> None:
-        self._mover, self._claim, self._name, self._work = mover, claim, claim.group, work
-        self._split, self._may_be_split = split, may_be_split
-        self._now, self._date = mover.clock.monotonic(), mover.clock.now()
+        self._mover = mover
+        self._claim = claim
+        self._name = claim.group
+        self._work = work
+        self._split = split
+        self._may_be_split = may_be_split
+        self._now = mover.clock.monotonic()
+        self._date = mover.clock.now()
         self._before = mover.state.read(AUDITED + claim.group) or {}
         # By address: how often the VIP was taken back, and when most recently.
         self._counts: Dict[str, Any] = self._before.get("reclaims", {})
@@ -143,7 +150,10 @@ class _RepairingAudit:
 
     def run(self) -> Result:
         """Audit the group, repair what can be repaired, and store the findings. Raises NetdevError and OSError."""
-        mover, claim, name, work = self._mover, self._claim, self._name, self._work
+        mover = self._mover
+        claim = self._claim
+        name = self._name
+        work = self._work
         locations = locate_claimed(mover, claim, Deadline(mover.clock, min(work.deadline.remaining(), _TIMEOUT)))
         assigned = locations.of(claim.assigned())
         # A stale read looks the same as a takeover by another node. Claiming again is harmless after a stale read, but
@@ -192,15 +202,21 @@ class _RepairingAudit:
 
     def _remember(self, locations: ClaimLocations) -> None:
         """Store which VIPs the cloud delivers here, for a claim during a later outage of its API."""
-        file, places = self._mover.record(self._name), locations.places.items()
+        file = self._mover.record(self._name)
+        places = locations.places.items()
         file.forget_delivery({a for a, p in places if p.presence is Presence.ELSEWHERE and not p.maybe_stale})
         here = {address for address, place in places if place.presence is Presence.HERE}
         file.store_delivery(here.difference(file.read().delivery.addresses))
 
     def _reconcile(self, locations: ClaimLocations, lost: Sequence[Vip]) -> Tuple[Group, Results]:
         """Take the `lost` VIPs back, and try the pending and new ones. Return the group, and all results."""
-        mover, claim, config, work = self._mover, self._claim, locations.config, self._work
-        group, results, vips = Group(claim.group, claim.revision, claim.vips), self._read_results(locations), [*lost]
+        mover = self._mover
+        claim = self._claim
+        config = locations.config
+        work = self._work
+        group = Group(claim.group, claim.revision, claim.vips)
+        results = self._read_results(locations)
+        vips = [*lost]
         if config is None or self._is_frozen:
             return group, results
         # Claim more only if no peer has the served VIPs, or two holders would take the group in turns.
@@ -293,7 +309,8 @@ class _RepairingAudit:
         }
 
     def _give_up_group(self, locations: ClaimLocations, reason: str) -> Result:
-        mover, name = self._mover, self._name
+        mover = self._mover
+        name = self._name
         self._work.fields["vips"] = remove_addresses(mover, name)
         # A frozen node needs no hold-down, which would only stand in the way of a forced quorum.
         may_fight = not self._is_frozen and any(map(locations.is_with_peer, locations.existing().values()))
@@ -307,7 +324,10 @@ class _RepairingAudit:
         self, decision: Decision, locations: ClaimLocations, claim: Claim, results: Results, is_waiting: bool
     ) -> None:
         """Log the audit if it has acted or its findings have changed, and write the findings to the state file."""
-        mover, name, before, rivals = self._mover, self._name, self._before, locations.rivals()
+        mover = self._mover
+        name = self._name
+        before = self._before
+        rivals = locations.rivals()
         cloud = {
             a: (Presence.HERE if results.get(a, True) is None else p.presence).value
             for a, p in locations.places.items()

@@ -13,7 +13,8 @@ from typing import Dict, Iterable, Iterator, List, Set, Tuple
 from cloudvip.base.systemd import systemctl
 from cloudvip.core.disks import Disk, read_table, read_text
 
-FSTAB, AUTOFS_MAPS = "/etc/fstab", "/etc/auto.*"
+FSTAB = "/etc/fstab"
+AUTOFS_MAPS = "/etc/auto.*"
 UNIT_DIRECTORIES = (
     *("/etc/systemd/system", "/run/systemd/system", "/run/systemd/generator*", "/run/systemd/transient"),
     *("/usr/local/lib/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system"),
@@ -37,7 +38,8 @@ def mounted_by(disk: Disk, units: Iterable[str]) -> List[str]:
     units: the names of the cluster's services. An instance of a template has no file by which to find it.
     """
     maps = [path for path in glob.glob(AUTOFS_MAPS) if any(map(disk.collides, _autofs_entries(path)))]
-    fstab, files = list(read_table(FSTAB)), _unit_paths("*")
+    fstab = list(read_table(FSTAB))
+    files = _unit_paths("*")
     mounts = {_mount_unit(each.directory) for each in fstab if disk.collides(each)}
     mounts |= {os.path.basename(path) for path in files if path.endswith("mount") and disk.collides(_defined(path))}
     if maps or not mounts:
@@ -59,7 +61,8 @@ def _starters(mounts: Set[str], dependencies: List[_Dependency]) -> List[str]:
 
 def _fstab_dependencies(fstab: Iterable[Disk]) -> Iterator[_Dependency]:
     for entry in fstab:
-        unit, switches = _mount_unit(entry.directory), [each for each in entry.flags if each in ("auto", "noauto")]
+        unit = _mount_unit(entry.directory)
+        switches = [each for each in entry.flags if each in ("auto", "noauto")]
         yield unit, _units([entry.device, entry.directory, *_ENTRY_NEEDS.findall(entry.options)])
         if switches[-1:] != ["noauto"] or _STARTS_ENTRY.search(entry.options):
             yield FSTAB, {unit}

@@ -19,7 +19,8 @@ WINDOW = HOUR + 60
 # Moves stored per group. Expired ones are kept but not sent, or a peer's rounded age would bring them back as recent.
 _KEPT = 10
 # Seconds: the interval at which the moves' ages are saved to disk, and the precision of the ages sent to the peers.
-_SAVE_INTERVAL, _PRECISION = 300, 60
+_SAVE_INTERVAL = 300
+_PRECISION = 60
 _FILE = "moves"
 
 
@@ -47,7 +48,8 @@ class MoveBudget:
     """This node's copy of the recent voluntary moves. Writing methods raise OSError."""
 
     def __init__(self, mover: Mover) -> None:
-        self._mover, self._clock = mover, mover.clock
+        self._mover = mover
+        self._clock = mover.clock
 
     def spend(self, group: str, node: str) -> VoluntaryMove:
         """Record a voluntary move away from `node` before the move begins, so that a failed attempt counts too."""
@@ -73,9 +75,11 @@ class MoveBudget:
 
     def _load(self) -> Tuple[List[VoluntaryMove], bool]:
         """Return the stored moves with their current ages, and whether the ages are due to be saved again."""
-        stored, now = self._mover.state.read(_FILE) or self._mover.durable.read(_FILE) or {}, self._clock.monotonic()
+        stored = self._mover.state.read(_FILE) or self._mover.durable.read(_FILE) or {}
+        now = self._clock.monotonic()
         try:
-            saved_at, moves = float(stored["at"]), parse_moves(stored["moves"])
+            saved_at = float(stored["at"])
+            moves = parse_moves(stored["moves"])
         except (KeyError, TypeError, ValueError, OverflowError):
             return [], False
         # The monotonic clock restarts at a boot. With or without a reboot, `elapsed` is a lower bound.

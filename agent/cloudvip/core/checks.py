@@ -278,7 +278,8 @@ def _run_checks_in_program(checks: Sequence[Check], seconds: float, user: str) -
     if not os.path.lexists(PROGRAM):
         return run_checks(checks, seconds)
     limited = [dict(check.definition, timeout=math.ceil(min(check.timeout, max(1, seconds)))) for check in checks]
-    argv, pipe = [PROGRAM, "check", "--json", "--file", "/dev/stdin"], subprocess.PIPE
+    argv = [PROGRAM, "check", "--json", "--file", "/dev/stdin"]
+    pipe = subprocess.PIPE
     try:
         program = subprocess.Popen(argv, stdin=pipe, stdout=pipe, stderr=pipe, cwd="/")
         output, errors = program.communicate(

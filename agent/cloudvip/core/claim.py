@@ -50,7 +50,8 @@ def claim(
     node.log.decision(Operation.CLAIM.value, name, "started")
     before = node.state.held(name)
     cause = node.reason or node.state.hints(name).get("failback", "")
-    left, work = seconds - (node.clock.monotonic() - began), partial(_claim, node, name, engine_knows, patience)
+    left = seconds - (node.clock.monotonic() - began)
+    work = partial(_claim, node, name, engine_knows, patience)
     result = _with_lock(node, Operation.CLAIM, name, left, work, superseded)
     held = node.state.held(name)
     if held and result.outcome is Outcome.SUCCESS:
@@ -84,12 +85,14 @@ def _refusal(node: LocalNode, name: str, split: _Split) -> str:
 
 
 def _claim(node: LocalNode, name: str, engine_knows: EngineKnows, patience: float, work: Work) -> Result:
-    began, config = node.clock.monotonic(), node.config()
+    began = node.clock.monotonic()
+    config = node.config()
     group = node.withheld.exclude_from(config.group_to_start(name, engine_knows))
     work.fields["vips"] = len(group.vips)
     # The owner of a foreign cluster expects that each start with a failed VIP fails.
     known = set() if config.has_foreign_engine else known_failures(node.record(name).read(), False, began)
-    held, interfaces = node.state.held(name), node.netdev.read()
+    held = node.state.held(name)
+    interfaces = node.netdev.read()
     isolation = "" if held else _isolation(node, config, group, interfaces)
     if isolation:
         return Result(Outcome.FAILED, f"{isolation}, so it cannot detect whether another node serves the group")
@@ -162,7 +165,8 @@ def _apply(node: LocalNode, name: str, work: Work) -> Result:
         return Result(Outcome.NOT_RUNNING, f"group {name} is not claimed on this node: nothing to reload")
     try:
         config = node.config()
-        group, interfaces = node.withheld.exclude_from(config.group(name)), node.netdev.read()
+        group = node.withheld.exclude_from(config.group(name))
+        interfaces = node.netdev.read()
     except (ConfigError, NetdevError) as error:
         return Result(Outcome.SUCCESS, f"nothing is changed: {error}")
     node.netdev.replace_misplaced(interfaces, held.vips)
@@ -187,7 +191,8 @@ def _with_lock(
     superseded: Callable[[], str] = str,
 ) -> Result:
     """Run an operation under the group's lock and a StallGuard, and log the result."""
-    began, deadline = node.clock.monotonic(), Deadline(node.clock, seconds)
+    began = node.clock.monotonic()
+    deadline = Deadline(node.clock, seconds)
     fields: Dict[str, Any] = {}
     try:
         with StallGuard(node.clock, node.stall_limit) as guard, _wait(node, name, deadline, seconds / 2) as lock:

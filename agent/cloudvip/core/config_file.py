@@ -52,7 +52,8 @@ def parse(data: Any, where: str) -> Config:
         group = groups.object(name)
         revision = group.text("revision", bool, "a text")
         parsed[name] = Group(name, revision, tuple(_vip(vip, CLOUDS[cloud].by_mac) for vip in group.objects("vips")))
-    routers, owners = top.object("vrrp"), top.object("nodes")
+    routers = top.object("vrrp")
+    owners = top.object("nodes")
     vrrp = {name: routers.number(name, 1, 255) for name in routers.names()}
     router = top.values().get("router") is not False
     nodes = {owner: owners.text(owner, bool, "the name of a node") for owner in owners.names()}

@@ -14,12 +14,26 @@ from cloudvip.base.interfaces import TABLES, vip_interfaces
 from cloudvip.base.netlink import FOREIGN, INTERFACE, OTHER, NetlinkWatcher, attributes
 from cloudvip.core.router.routes import METRIC
 
-_NEW_LINK, _DELETED_LINK, _ADDRESSES, _ROUTES, _SETTINGS = 16, 17, (20, 21), (24, 25), (80, 81)
-_MAC, _NAME, _LINK_INFO, _KIND = 1, 3, 18, 1
-_LOCAL_ADDRESS, _INDEX_OF_SETTING, _LOOPBACK = 2, 1, 1
-_DESTINATION, _OUTGOING, _METRIC, _TABLE = 1, 4, 6, 15
+_NEW_LINK = 16
+_DELETED_LINK = 17
+_ADDRESSES = (20, 21)
+_ROUTES = (24, 25)
+_SETTINGS = (80, 81)
+_MAC = 1
+_NAME = 3
+_LINK_INFO = 18
+_KIND = 1
+_LOCAL_ADDRESS = 2
+_INDEX_OF_SETTING = 1
+_LOOPBACK = 1
+_DESTINATION = 1
+_OUTGOING = 4
+_METRIC = 6
+_TABLE = 15
 # The main table, and the protocols kernel, boot, static, ra and dhcp.
-_MAIN, _KERNEL, _STATIC = 254, 2, (2, 3, 4, 9, 16)
+_MAIN = 254
+_KERNEL = 2
+_STATIC = (2, 3, 4, 9, 16)
 # The kinds of links that come and go with containers and guests. Any other link may be the uplink of a VIP's bridge.
 _GUEST_KINDS = (b"veth", b"netkit", b"tun", b"bridge", b"dummy", b"macvlan", b"macvtap")
 
@@ -35,11 +49,13 @@ class _Filter:
     def __init__(self, config: Config) -> None:
         vips = [vip for group in config.groups.values() for vip in group.vips]
         nics = (config.site.get("members") or {}).get(config.node, {}).get("vnics", ())
-        desired, own = vip_interfaces(config.file), (config.site.get("addresses") or {}).get(config.node)
+        desired = vip_interfaces(config.file)
+        own = (config.site.get("addresses") or {}).get(config.node)
         self.config = config
         self._names = {*(vip.interface for vip in vips), *(nic.get("interface") for nic in nics)}
         self._macs = {mac.replace(":", "") for mac in (*(vip.mac for vip in vips), *(each.mac for each in desired))}
-        self._vips, self._own = {vip.address for vip in vips}, {own, *(vip.primary for vip in vips)}
+        self._vips = {vip.address for vip in vips}
+        self._own = {own, *(vip.primary for vip in vips)}
         self._copies_routes = any(each.copies_routes for each in desired)
         self._has_ipv6 = any(":" in vip for each in desired for vip in each.vips)
         # The names of the links that may matter, by index. A link counts until an event shows it to be a guest's.

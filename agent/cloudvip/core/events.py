@@ -14,18 +14,26 @@ from cloudvip.base.state import LOSSES, State
 # The subdirectory of /run/cloudvip in which events wait for the history service.
 QUEUE = "events"
 
-MOVED, RELEASED, GAVE_UP = "moved", "released", "let_go"
+MOVED = "moved"
+RELEASED = "released"
+GAVE_UP = "let_go"
 # Event: the holder keeps a group although a healthier node could serve it, or although its failback is due.
 STAYED = "stayed"
 # Event: the group keeps failing on this node right after its claim.
 FLAPPING = "flapping"
 # Events of single VIPs in a held group: moved to another machine, pending, and served again.
-TAKEN, MISSING, RESTORED = "taken", "missing", "restored"
+TAKEN = "taken"
+MISSING = "missing"
+RESTORED = "restored"
 # Events that Pacemaker reports about other nodes, and the event of `cloudvip notify --test`.
-LOST, LEFT, FENCED, RETURNED = "lost", "left", "fenced", "returned"
+LOST = "lost"
+LEFT = "left"
+FENCED = "fenced"
+RETURNED = "returned"
 TEST = "test"
 # Events of this node entering and leaving maintenance.
-MAINTENANCE_ON, MAINTENANCE_OFF = "maintenance_on", "maintenance_off"
+MAINTENANCE_ON = "maintenance_on"
+MAINTENANCE_OFF = "maintenance_off"
 
 
 def record_event(

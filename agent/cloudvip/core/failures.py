@@ -10,10 +10,14 @@ from cloudvip.core.events import FLAPPING, record_event
 from cloudvip.core.record import Flapping
 from cloudvip.core.record_file import RecordFile
 
-CHECK, SERVICE, CLAIM = "a health check or a link", "an essential service", "the claim"
+CHECK = "a health check or a link"
+SERVICE = "an essential service"
+CLAIM = "the claim"
 # A group is flapping on a node if it has failed there within _QUICK seconds of each of its last _STREAK claims. The
 # streak ends with a slower failure, or after _CALM seconds without one.
-_QUICK, _STREAK, _CALM = 20, 3, 300
+_QUICK = 20
+_STREAK = 3
+_CALM = 300
 # Seconds for which a node delays a group that is flapping on all nodes. With the election, that stays below a minute.
 PACE = 45
 
@@ -22,11 +26,16 @@ class Failures:
     """The failures of one group since this node's boot."""
 
     def __init__(self, state: State, clock: Clock, group: str, record: RecordFile) -> None:
-        self._state, self._clock, self._group, self._record = state, clock, group, record
+        self._state = state
+        self._clock = clock
+        self._group = group
+        self._record = record
 
     def count(self, cause: str) -> None:
         """Record a failure, before the group is released. The failures between two claims count as one."""
-        stored, claim, now = self._read(), self._state.claim(self._group), self._clock.monotonic()
+        stored = self._read()
+        claim = self._state.claim(self._group)
+        now = self._clock.monotonic()
         claimed_at = max(claim.since.values(), default=0.0) if claim else 0.0
         is_repeat = bool(claimed_at) and claimed_at == stored.get("claimed_at")
         if claimed_at and not is_repeat:
@@ -43,7 +52,8 @@ class Failures:
 
     def flapping(self) -> str:
         """Describe how the group is flapping on this node; empty if it is not."""
-        streak, cause = self._streak(), self._read().get("cause")
+        streak = self._streak()
+        cause = self._read().get("cause")
         return f"{cause} has failed within {_QUICK} s of each of the last {streak} claims" if streak >= _STREAK else ""
 
     def is_paced(self, cause: str) -> bool:

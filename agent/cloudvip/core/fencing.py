@@ -86,7 +86,9 @@ class Fencing:
         name: the node's name in the cluster. start: restart the instance afterwards; if that fails, it stays off.
         may_start: can veto the restart. It is called once the instance is off, so that it does not delay the fencing.
         """
-        power, log, deadline = self._power, self.mover.log, self._deadline(_POWER_SECONDS)
+        power = self._power
+        log = self.mover.log
+        deadline = self._deadline(_POWER_SECONDS)
         tie_breaker = self._driver.tie_breaker()
         log.info(f"fencing {name}: {instance_id} is to be switched off")
         try:
@@ -153,7 +155,8 @@ class Fencing:
         A claim does not wait for fencing. In a split brain, the loser may therefore take the VIPs just before it is
         powered off, and only the next audit would notice.
         """
-        config, mover = self._config, self.mover
+        config = self._config
+        mover = self.mover
         # In a network where two nodes can answer for a VIP, the other node keeps announcing it until it is off.
         if config is None or not (config.exclusive or state in self._power.off.done):
             return

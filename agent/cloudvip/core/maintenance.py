@@ -10,7 +10,8 @@ from cloudvip.base.state import State
 
 LEAVE_COMMAND = "cloudvip maintenance off"
 # keepalived's systemd unit and the Ansible roles also check for these two files.
-_FILE, _SUSPENDED = "maintenance", "maintenance-proof"
+_FILE = "maintenance"
+_SUSPENDED = "maintenance-proof"
 
 
 class MaintenancePeriod(NamedTuple):
@@ -28,7 +29,8 @@ class Maintenance:
     """The maintenance state of this node. The methods that change it raise OSError."""
 
     def __init__(self, runtime: State, durable: State) -> None:
-        self._runtime, self._stored = runtime, durable
+        self._runtime = runtime
+        self._stored = durable
 
     def read(self) -> Optional[MaintenancePeriod]:
         """Return the current period of maintenance, or None. A corrupt state file still counts as maintenance."""

@@ -28,7 +28,8 @@ def monitor(node: LocalNode, name: str, repair: bool) -> Result:
     repair: put a missing address back. A VIP that has lost its link becomes pending, unless a peer may do better.
     """
     began = node.clock.monotonic()
-    claim, interfaces = node.state.claim(name), node.interfaces()
+    claim = node.state.claim(name)
+    interfaces = node.interfaces()
     decision = _decide(node, name, claim, interfaces, repair)
     result = Result(decision.outcome, decision.reason)
     if repair and claim and claim.complete and interfaces:
@@ -84,7 +85,8 @@ def _repair(node: LocalNode, name: str, began: float) -> Result:
     try:
         with node.state.lock(name) as lock:
             # Read again under the lock: its previous owner may have changed the claim or the interfaces.
-            before, interfaces = node.state.held(name), node.netdev.read()
+            before = node.state.held(name)
+            interfaces = node.netdev.read()
             decision = _decide(node, name, before, interfaces, repair=True, probe=True)
             result = Result(decision.outcome, decision.reason)
             if before and decision.outcome is Outcome.SUCCESS:

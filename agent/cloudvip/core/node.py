@@ -24,7 +24,8 @@ if TYPE_CHECKING:
     from cloudvip.clouds.driver import Driver
 
 # Seconds: the timeout of a probe for other holders, and how long new VIPs are announced to the neighbours.
-PROBE_SECONDS, ANNOUNCE_SECONDS = 10.0, 5.0
+PROBE_SECONDS = 10.0
+ANNOUNCE_SECONDS = 5.0
 
 
 class LocalNode:
@@ -69,7 +70,8 @@ class LocalNode:
         # Lazy import, here and in cloud(): the monitor of a held group runs every few seconds, and needs no cloud.
         from cloudvip.core.config_file import parse
 
-        data, known = read(self.config_file), self._config
+        data = read(self.config_file)
+        known = self._config
         if known is None or known[0] != data:
             known = self._config = data, parse(data, self.config_file)
         return known[1]
@@ -171,7 +173,8 @@ class LocalNode:
             now = self.state.claim(name)
             return [vip.address for vip in now.assigned()] if now else []
 
-        config, claim = self.non_exclusive_config(), self.state.held(name)
+        config = self.non_exclusive_config()
+        claim = self.state.held(name)
         try:
             if config and claim:
                 self.cloud(config).announce(claim.assigned(), served, seconds)

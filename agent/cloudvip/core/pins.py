@@ -9,7 +9,8 @@ from typing import Any, Dict, Iterable, Mapping, NamedTuple
 
 from cloudvip.core.mover import Mover
 
-_FILE, _LOCK = "pins", "pins."
+_FILE = "pins"
+_LOCK = "pins."
 
 
 class Pin(NamedTuple):

@@ -46,7 +46,9 @@ def reconcile(
 
     interfaces: the result of Netdev.read(). Raises NetdevError.
     """
-    record, began, faults = node.record(name).read(), node.clock.monotonic(), link_faults(interfaces, vips)
+    record = node.record(name).read()
+    began = node.clock.monotonic()
+    faults = link_faults(interfaces, vips)
     results: Dict[str, AssignResult] = {}
     # A VIP without a link stays where it is in the cloud, where its last holder may still forward.
     asked = [vip for vip in vips if vip.address not in faults]
@@ -92,7 +94,8 @@ def _assign(
 
     try:
         driver = node.cloud(config)
-        driver.attempt_failed, patience = attempt_failed, work.patience
+        driver.attempt_failed = attempt_failed
+        patience = work.patience
         driver.call_seconds = max(driver.call_seconds, min(patience, LONG_CALL) * is_slow)
         while vips and work.deadline.remaining() > 0:
             deadline = Deadline(node.clock, min(patience, work.deadline.remaining()))
@@ -129,7 +132,8 @@ def updated(held: Optional[Claim], group: Group, results: Results, now: float) -
     """Return the claim of `group` after these results. Its other VIPs stay as they are in the claim `held`."""
     before = held or Claim(group.name, "", True, (), {}, {})
     known = {vip.address: vip for vip in before.vips}
-    pending, since = {}, {}
+    pending = {}
+    since = {}
     for vip in group.vips:
         old = before.pending.get(vip.address)
         new = results.get(vip.address, old)
@@ -144,7 +148,9 @@ def updated(held: Optional[Claim], group: Group, results: Results, now: float) -
 
 def commit(node: LocalNode, claim: Claim) -> int:
     """Store a claim, and return how many VIPs of the previous one it has removed. Raises NetdevError and OSError."""
-    name, before, addresses = claim.group, node.state.claim(claim.group), {vip.address for vip in claim.vips}
+    name = claim.group
+    before = node.state.claim(claim.group)
+    addresses = {vip.address for vip in claim.vips}
     # Remove the addresses first. Until the new claim is written, the old one lists them for a release.
     dropped = [vip for vip in (before.vips if before else ()) if vip.address not in addresses]
     dropped = list(removable(node, name, dropped)) if dropped else []

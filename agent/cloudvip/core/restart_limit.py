@@ -16,7 +16,9 @@ MAX_RESTARTS = 3
 
 class RestartLimit:
     def __init__(self, mover: Mover, node: str) -> None:
-        self._disk, self._clock, self.node = mover.durable, mover.clock, node
+        self._disk = mover.durable
+        self._clock = mover.clock
+        self.node = node
 
     def refusal(self) -> str:
         """Return why the fenced node must stay off; empty if it may be restarted."""

@@ -17,7 +17,9 @@ from cloudvip.base.state import State
 
 ACTIVE_CHECK_FILE = "/etc/cloudvip/check-{}.json"
 # Prefixes of a unit's state files: the candidate check, the candidate's result, and the active check's recent results.
-CANDIDATE, RESULT, HEALTH = "candidate-", "candidate-result-", "health-"
+CANDIDATE = "candidate-"
+RESULT = "candidate-result-"
+HEALTH = "health-"
 # Seconds between two runs of a service's health check while the service is starting.
 CHECK_PAUSE = 0.5
 
@@ -85,7 +87,8 @@ class ServiceHealth:
             return HealthState.HEALTHY
 
     def _judge(self, fall: int, start_period: int) -> HealthState:
-        now, started = self._clock.monotonic(), self._started()
+        now = self._clock.monotonic()
+        started = self._started()
         before = self._state.read(HEALTH + self._unit)
         # A restart by systemd begins a new start period only if the check had passed, so a crash loop still times out.
         fresh = not before or (before["passed"] and before["started"] != started)

@@ -16,11 +16,15 @@ from cloudvip.core.evidence import OF_SERVICE, latest_evidence, record_evidence
 from cloudvip.core.service_check import check_start_period
 
 # Seconds: the least start period, the uptime that proves a start, and the uptime after which an exit is a single crash.
-START_PERIOD, PROVEN_UPTIME, STABLE_UPTIME = 60, 10, 50
+START_PERIOD = 60
+PROVEN_UPTIME = 10
+STABLE_UPTIME = 50
 # Seconds after which the cluster cuts a `RestartSec` short, and gives up a start that has no timeout of its own.
-_RESTART_DELAY, _LONGEST_START = 6, 3600
+_RESTART_DELAY = 6
+_LONGEST_START = 3600
 # Seconds: the timeout of a systemctl call, and the polling interval.
-_TIMEOUT, _PAUSE = 10.0, 0.25
+_TIMEOUT = 10.0
+_PAUSE = 0.25
 _FILE = "exits-{}.service"
 
 
@@ -75,7 +79,10 @@ class ServiceWatch:
     """Watches a unit that the cluster wants to run on this node. The methods raise ProcessError."""
 
     def __init__(self, name: str, run: Systemctl, state: State, clock: Clock) -> None:
-        self._name, self._run, self._state, self._clock = name, run, state, clock
+        self._name = name
+        self._run = run
+        self._state = state
+        self._clock = clock
         self._uptime = 0.0
 
     def expect_start(self) -> None:
@@ -115,7 +122,8 @@ class ServiceWatch:
 
     def poll(self) -> UnitCondition:
         """Return the unit's condition. Restart it if systemd delays that for too long."""
-        status, now = self._unit().status(), self._clock.monotonic()
+        status = self._unit().status()
+        now = self._clock.monotonic()
         condition, record = _judge(status, self._record(), now)
         self._store(record)
         self._uptime = now - status.active_since

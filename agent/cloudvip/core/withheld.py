@@ -24,7 +24,8 @@ class Withheld:
     """The expiring list of VIPs that this node must not claim while its configuration is outdated."""
 
     def __init__(self, state: State, clock: Clock) -> None:
-        self._state, self._clock = state, clock
+        self._state = state
+        self._clock = clock
 
     def read(self) -> Addresses:
         """Return the addresses that this node must not claim now, by group."""

@@ -17,7 +17,11 @@ from cloudvip.engines.steering import MoveError, Steering
 from cloudvip.engines.withdrawal import Withdrawal
 
 # Values of Obstacle.kind. STANDBY and MAINTENANCE are states that an administrator has requested.
-STANDBY, MAINTENANCE, NO_QUORUM, NO_MEMBER, SETUP = "standby", "maintenance", "no quorum", "no member", "setup"
+STANDBY = "standby"
+MAINTENANCE = "maintenance"
+NO_QUORUM = "no quorum"
+NO_MEMBER = "no member"
+SETUP = "setup"
 # The engine's own tracking of the health checks and of the heartbeat's interface bars this node.
 TRACKED = "tracked"
 # The owner of an existing Pacemaker cluster has not created the group's resource yet.
@@ -25,7 +29,9 @@ NO_RESOURCE = "no resource"
 # The kinds of obstacles that do not go away by themselves, so waiting does not help.
 PERMANENT_KINDS = (STANDBY, MAINTENANCE, SETUP, NO_RESOURCE)
 # The answers of an external elector. SILENT (no response) is also a value of Obstacle.kind.
-CHOSEN, NOT_CHOSEN, SILENT = "this node", "not this node", "silent"
+CHOSEN = "this node"
+NOT_CHOSEN = "not this node"
+SILENT = "silent"
 _SECONDS = 5.0
 _WAIT_ONLINE = "NetworkManager-wait-online.service"
 NO_SPARE = "if one more node is lost, the VIPs may stop"

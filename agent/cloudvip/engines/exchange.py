@@ -175,7 +175,8 @@ class HealthExchange:
     renew: Optional[Callable[[HealthMessage], HealthMessage]] = None
 
     def __init__(self, mover: Mover, config: Config) -> None:
-        self._mover, self._config = mover, config
+        self._mover = mover
+        self._config = config
 
     def publish(self, health: HealthMessage, last_choice: Collection[str], seconds: float) -> None:
         """Publish this node's health to its peers, and return after `seconds`.
@@ -207,7 +208,8 @@ class HealthExchange:
 
     def request_takeover_check(self) -> float:
         """Ask all peers for a takeover check. Return the age of this node's last request if that lasts, or else 0."""
-        state, now = self._mover.state, self._mover.clock.monotonic()
+        state = self._mover.state
+        now = self._mover.clock.monotonic()
         age = now - (state.read(_REQUESTED) or {}).get("at", -math.inf)
         self.request(TAKEOVER_CHECK + os.urandom(3).hex(), list(peers(self._config).values()))
         with contextlib.suppress(OSError):

@@ -15,7 +15,9 @@ from cloudvip.engines.engine import Engine
 from cloudvip.engines.steering import MoveError, Steering
 
 # Seconds: the polling interval, the timeout of a cloud query, and the timeout of a move while the engine is idle.
-_PAUSE, _CLOUD_TIMEOUT, _IDLE_TIMEOUT = 0.2, 10.0, 60.0
+_PAUSE = 0.2
+_CLOUD_TIMEOUT = 10.0
+_IDLE_TIMEOUT = 60.0
 # Seconds for which packets may still arrive here after the cloud reports the new holder.
 _SETTLE = 3.0
 
@@ -71,7 +73,10 @@ class PlannedMove:
 
     def __init__(self, mover: Mover, config: Config, group: str, steering: Steering, is_recovery: bool = False) -> None:
         self._is_recovery = is_recovery
-        self._mover, self._config, self.group, self._steering = mover, config, group, steering
+        self._mover = mover
+        self._config = config
+        self.group = group
+        self._steering = steering
         self._began = mover.clock.monotonic()
         self._timeout = config.pace("claim_timeout", _IDLE_TIMEOUT)
         self._deadline = Deadline(mover.clock, self._timeout)
@@ -80,7 +85,9 @@ class PlannedMove:
 
     def step(self) -> None:
         """Poll the move's progress once. A failed move ends only when a node serves the group again, or on timeout."""
-        group, steering, clock = self.group, self._steering, self._mover.clock
+        group = self.group
+        steering = self._steering
+        clock = self._mover.clock
         progress = steering.progress()
         if progress.busy:
             self._deadline = Deadline(clock, self._timeout)
@@ -88,13 +95,15 @@ class PlannedMove:
         if not self.failure and (progress.failure or overdue):
             self.failure = progress.failure or f"it has not arrived within {clock.monotonic() - self._began:.0f} s"
             steering.end()
-            self._deadline, overdue = Deadline(clock, self._timeout), False
+            self._deadline = Deadline(clock, self._timeout)
+            overdue = False
         holder = progress.holder
         is_wanted = holder != steering.source and steering.target in ("", holder)
         if holder and (is_wanted or self.failure) and self._is_served_by(holder):
             took = clock.monotonic() - self._began
             if is_wanted:
-                self.failure, self.result = "", f"{group} has moved from {steering.source} to {holder} in {took:.1f} s"
+                self.failure = ""
+                self.result = f"{group} has moved from {steering.source} to {holder} in {took:.1f} s"
                 self.new_holder = holder
             else:
                 self.result = f"the move of {group} has failed, and {holder} serves it: {self.failure}"
@@ -111,7 +120,8 @@ class PlannedMove:
 
     def _extend_lingering(self) -> None:
         """Extend the lingering of the VIPs during a slow move, because packets may still arrive at this node."""
-        mover, group = self._mover, self.group
+        mover = self._mover
+        group = self.group
         found = mover.lingering.get(group)
         if found and found.seconds < LINGER - _CLOUD_TIMEOUT:
             with contextlib.suppress(BusyError, NetdevError, OSError), mover.state.lock(group) as lock:

@@ -14,7 +14,9 @@ AUDIT_EVERY = 30.0
 _SETTLE = (0.0, 1.0, 3.0, 9.0)
 # Minimum seconds between cloud checks while a second master keeps advertising: _PAUSE, and _LONG_PAUSE once that has
 # lasted _LONG seconds. Its adverts come several times a second, and may go on for hours.
-_PAUSE, _LONG_PAUSE, _LONG = 1.0, 5.0, 15.0
+_PAUSE = 1.0
+_LONG_PAUSE = 5.0
+_LONG = 15.0
 _LONGEST_RETRY = 5.0
 
 

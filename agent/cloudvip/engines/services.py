@@ -23,7 +23,8 @@ from cloudvip.core.succession import successors, unknown_successors
 _TIMEOUT = 10.0
 _PAUSE = 0.2
 # Seconds before a start or stop that did not complete is retried, and at least between two checks of a service.
-_RETRY, _CHECK_INTERVAL = 5.0, 2.0
+_RETRY = 5.0
+_CHECK_INTERVAL = 2.0
 
 
 class ServiceRunner:
@@ -86,7 +87,8 @@ class ServiceRunner:
         """Return the units that have to keep running for another group, whose VIPs this node serves."""
         state = self._mover.state
         try:
-            config, held = self._mover.config(), state.claimed_groups()
+            config = self._mover.config()
+            held = state.claimed_groups()
             groups = {*held, *(new for old in held for new in successors(config, state, old))} - {self._group}
             return {service.unit for name in groups for service in configured_services(config.file, name)}
         except ConfigError:
@@ -116,7 +118,8 @@ class ServiceRunner:
 
         Return False if the attempt has to be repeated, as when systemd did not respond or the opposite was requested.
         """
-        services, kept = self._services(), self._units_of_other_groups()
+        services = self._services()
+        kept = self._units_of_other_groups()
         names = [service.unit for service in services]
         gone = [name for name in self._started if name not in names and name not in kept]
         try:
@@ -130,7 +133,8 @@ class ServiceRunner:
     def _run_all(self, services: List[Service]) -> bool:
         """Poll the services until the essential ones are up or one has failed. Return False if the group has left."""
         while not self._has_left():
-            last, is_open = UnitCondition.UP, False
+            last = UnitCondition.UP
+            is_open = False
             for service in services:
                 watch = self._watch(service.unit)
                 condition = self._keep_running(service, watch)
@@ -149,7 +153,8 @@ class ServiceRunner:
 
     def _keep_running(self, service: Service, watch: ServiceWatch) -> UnitCondition:
         """Start or check a service. Return UP, CHANGING or FAILED."""
-        name, now = service.unit, self._mover.clock.monotonic()
+        name = service.unit
+        now = self._mover.clock.monotonic()
         if name in self._restart_at:
             if now < self._restart_at[name] or not self._stop(name, True):
                 return UnitCondition.FAILED
@@ -166,7 +171,8 @@ class ServiceRunner:
         return condition if condition is UnitCondition.CHANGING else self._fail(service, watch.describe(condition))
 
     def _check(self, service: Service, watch: ServiceWatch) -> UnitCondition:
-        name, mover = service.unit, self._mover
+        name = service.unit
+        mover = self._mover
         checked_at = self._started[name]
         # The quick polls for a starting service must not use up the `fall` of another one.
         if checked_at is not None and mover.clock.monotonic() < checked_at + _CHECK_INTERVAL:

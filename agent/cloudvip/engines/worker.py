@@ -89,7 +89,8 @@ class GroupWorker:
 
     def _release(self, planned: bool = False) -> bool:
         """Release the group, and the new groups that a run has adopted for its VIPs and that the engine lacks."""
-        mover, names = self._mover, [self._name]
+        mover = self._mover
+        names = [self._name]
         with contextlib.suppress(ConfigError):
             adopted = unknown_successors(mover.config(), mover.state, self._name, self._engine_knows)
             names += filter(mover.state.has_claim, adopted)
@@ -113,7 +114,8 @@ class GroupWorker:
             if planned is None or planned[0] > now:
                 self._changed.wait(None if planned is None else planned[0] - now)
                 return
-            task, generation = planned[1], self.schedule.generation
+            task = planned[1]
+            generation = self.schedule.generation
             self.schedule.begin(task)
         answer = self._do(task, generation)
         with self._changed:
@@ -127,7 +129,8 @@ class GroupWorker:
                     self.schedule.audit_now(self._now())
 
     def _do(self, task: GroupTask, generation: int) -> bool:
-        mover, name = self._mover, self._name
+        mover = self._mover
+        name = self._name
         if task is GroupTask.RELEASE:
             return self._release()
         if task is GroupTask.CLAIM:

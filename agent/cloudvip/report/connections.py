@@ -25,7 +25,8 @@ def connections(mover: Mover, config: Config) -> Optional[Dict[str, Any]]:
     is_fresh = 0 <= mover.clock.monotonic() - report.get("at", -_MAX_AGE) < _MAX_AGE
     found = {key: report.get(key) if is_fresh else None for key in ("holder", "known", "of_holder", "commit_seconds")}
     units = " ".join(["cloudvip-sync", *(f"cloudvip-conntrackd@{name}" for name, _address in sync.peers)])
-    problem, remedy = "", f"systemctl restart {units}; journalctl -n 20 -u cloudvip-sync -u 'cloudvip-conntrackd@*'"
+    problem = ""
+    remedy = f"systemctl restart {units}; journalctl -n 20 -u cloudvip-sync -u 'cloudvip-conntrackd@*'"
     unknown = _why_unknown(mover, report, is_fresh)
     if unknown:
         problem = unknown

@@ -119,9 +119,11 @@ def write(directory: str, text: str) -> None:
 
 
 def _node(mover: Mover, config: Config) -> Iterator[Sample]:
-    known, node = checks.load(mover.checks_file), cached_node(mover, config)
+    known = checks.load(mover.checks_file)
+    node = cached_node(mover, config)
     verdict = examine(node)
-    engine, period = node.engine_status, mover.maintenance.read()
+    engine = node.engine_status
+    period = mover.maintenance.read()
     yield Sample("cloudvip_build_info", 1, {"version": VERSION, "cloud": config.cloud, "engine": engine.name})
     yield Sample("cloudvip_takeover_ready", bool(verdict.would_take_over) and not verdict.has_failed_before)
     defects = verdict.defects + [each for each in verdict.failures if each.kind in (BROKEN, UNSERVED, NOT_FORWARDING)]
@@ -146,7 +148,8 @@ def _groups(mover: Mover, config: Config) -> Iterator[Sample]:
     interfaces = mover.interfaces()
     left_out = {address for group in config.groups.values() for address in mover.left_out(group, interfaces)}
     for name in sorted({*config.groups, *mover.state.claimed_groups()}):
-        claim, labels = mover.state.claim(name), {"group": name}
+        claim = mover.state.claim(name)
+        labels = {"group": name}
         yield Sample("cloudvip_group_held", bool(claim and claim.complete), labels)
         yield Sample("cloudvip_group_lingering", bool(mover.lingering.get(name)), labels)
         yield Sample("cloudvip_group_stuck", staying.is_stuck(mover, name), labels)
@@ -198,9 +201,11 @@ def _networks(config: Config) -> Iterator[Sample]:
 
 
 def _token(mover: Mover, config: Config) -> Iterator[Sample]:
-    facts, now = mover.cloud(config).facts(), mover.clock.now()
+    facts = mover.cloud(config).facts()
+    now = mover.clock.now()
     if "token_seconds_left" in facts:
-        age, left = facts["token_age_seconds"], facts["token_seconds_left"]
+        age = facts["token_age_seconds"]
+        left = facts["token_seconds_left"]
         # Without a token both timestamps are 0, so that the alerts on an old or expiring token fire.
         yield Sample("cloudvip_token_issued_timestamp_seconds", 0 if age is None else round(now - age))
         yield Sample("cloudvip_token_expiry_timestamp_seconds", 0 if left is None else round(now + left))

@@ -32,14 +32,17 @@ def status_and_verdict(mover: Mover) -> Tuple[Dict[str, Any], NodeVerdict]:
     where, locations = vip_locations(mover, config)
     node = cached_node(mover, config, locations)
     verdict = examine(node)
-    engine, votes = node.engine_status, quorum(config)
+    engine = node.engine_status
+    votes = quorum(config)
     warnings = [
         f for f in verdict.findings if f.level is Level.WARNING and not f.subject.startswith(_REPORTED_ELSEWHERE)
     ]
     own_rules = [f"{finding.subject}: {finding.text}" for finding in warnings if finding.kind == OWN_RULE]
     defects = verdict.defects
-    sync, period = connections(mover, config), mover.maintenance.read()
-    generation, routed = generation_of(config), networks(config)
+    sync = connections(mover, config)
+    period = mover.maintenance.read()
+    generation = generation_of(config)
+    routed = networks(config)
     data = {
         "program_version": VERSION,
         "generation": {"number": generation.number, "digest": generation.digest},
@@ -83,7 +86,8 @@ def vip_locations(mover: Mover, config: Config) -> Tuple[Dict[str, Any], Dict[st
     try:
         interfaces = mover.netdev.read()
     except NetdevError as error:
-        interfaces, problem = None, str(error)
+        interfaces = None
+        problem = str(error)
     names = sorted({*config.groups, *mover.state.claimed_groups(), *mover.lingering.groups()})
     claims = {name: mover.state.claim(name) for name in names}
     held = {name: claim for name, claim in claims.items() if claim and claim.complete}
@@ -147,7 +151,8 @@ def _vip(
     config: Config,
     left_out: Set[str],
 ) -> Dict[str, Any]:
-    vip, pending = seen.vip, _pending(seen, claim, holder)
+    vip = seen.vip
+    pending = _pending(seen, claim, holder)
     is_claimed = seen.claimed and not (pending and vip.address in left_out)
     since = held_since.get(vip.address) if is_claimed else None
     return {

@@ -11,9 +11,11 @@ from cloudvip.report.verdict import NodeVerdict
 
 def disagreements(group: Dict[str, Any]) -> Tuple[List[str], List[str]]:
     """Return two lists of messages for a group of the status: conflicts with this node's claim, and unknown states."""
-    wrong, unknown = [], []
+    wrong = []
+    unknown = []
     for vip in group["vips"]:
-        address, interface = vip["address"], vip["interface"]
+        address = vip["address"]
+        interface = vip["interface"]
         if vip["pending"]:
             wrong.append(f"{address} is pending: {vip['pending']}")
             continue
@@ -68,7 +70,8 @@ def table(data: Dict[str, Any], verdict: NodeVerdict) -> str:
     for name, group in data["groups"].items():
         audit = group["audit"]
         if audit:
-            age, problem = duration(audit["age_seconds"]), audit["problem"] or "the VIPs are as they should be"
+            age = duration(audit["age_seconds"])
+            problem = audit["problem"] or "the VIPs are as they should be"
             lines.append(f"audit of {name}: {age} ago: {problem}")
         elif group["claimed"]:
             lines.append(f"audit of {name}: none since it was claimed")
@@ -89,7 +92,8 @@ def table(data: Dict[str, Any], verdict: NodeVerdict) -> str:
     if "connections" in data and not data["connections"]["problem"]:
         lines.append(f"connections: {data['connections']['text']}")
     if "token_seconds_left" in data:
-        age, left = data["token_age_seconds"], data["token_seconds_left"]
+        age = data["token_age_seconds"]
+        left = data["token_seconds_left"]
         lines.append("token: none" if left is None else f"token: {duration(age)} old, {duration(left)} left")
     if "fencing" in data:
         lines.append(f"fencing is enabled for {', '.join(data['fencing'])}: a node that stops answering is powered off")

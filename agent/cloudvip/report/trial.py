@@ -138,7 +138,8 @@ def _interfaces(node: ExaminedNode) -> Iterator[Finding]:
 
 def _nftables(node: ExaminedNode) -> Iterator[Finding]:
     """Dry-run the router's nftables table, and check that the kernel supports the XFRM policies of router/gate.py."""
-    routing, subject = routing_of(node.config), "SNAT and isolation"
+    routing = routing_of(node.config)
+    subject = "SNAT and isolation"
     chains = rules.chains_of(routing, node.interfaces, routing.isolated, is_waiting=True)
     try:
         if routing.is_gated:

@@ -9,7 +9,10 @@ from cloudvip.base.findings import DEFECT, FAILED_BEFORE, MISSING, UNTESTED, Fin
 ENGINE = "cluster"
 WOULD_NOT = "this node would not take over: "
 # Values of Finding.kind, in addition to the kinds of the engine's obstacles.
-NO_ENGINE, UNKNOWN, CHECK, NOT_FORWARDING = "no engine", "unknown", "check", "not forwarding"
+NO_ENGINE = "no engine"
+UNKNOWN = "unknown"
+CHECK = "check"
+NOT_FORWARDING = "not forwarding"
 # The node could claim some VIPs, but not serve their clients. NOT_FORWARDING is a special case of this.
 UNSERVED = "unserved"
 # A lost VIP, or a service that could not start. That needs an alert however many other nodes are ready.

@@ -137,7 +137,8 @@ class Addresses(Network):
     def _address(self, subnet: Subnet, wanted: str | None) -> IPv4Address:
         used = {p.address for p in self._state.private_ips.values() if p.subnet_id == subnet.id}
         # A subnet's first two addresses and its last one belong to the cloud.
-        first, last = subnet.gateway + 1, subnet.cidr.broadcast_address - 1
+        first = subnet.gateway + 1
+        last = subnet.cidr.broadcast_address - 1
         if wanted is None:
             candidates = (IPv4Address(n) for n in range(int(first), int(last) + 1))
             free = next((a for a in candidates if a not in used), None)

@@ -56,7 +56,8 @@ class Building(Vnics):
     ) -> None:
         if any(cidr.overlaps(s.cidr) for s in self.subnets.values()):
             raise invalid(f"The CIDR {cidr} overlaps that of another subnet.")
-        table, lists = find(self.route_tables, table_id), self._lists(list_ids)
+        table = find(self.route_tables, table_id)
+        lists = self._lists(list_ids)
         shape = topology.Subnet(name, cidr, (), (), ())
         self.subnets[shape.id] = Subnet(
             shape.id, name, cidr, shape.gateway, (), table.id, lists, now(), prohibits_public_ips=private
@@ -69,7 +70,9 @@ class Building(Vnics):
         await self._reshape(replace(self.topology, subnets=tuple(s for s in self.topology.subnets if s.id != key)))
 
     async def launch(self, instance: Instance, subnet_id: str, address: str | None, *, public: bool) -> None:
-        name, domain, subnet = instance.name, instance.availability_domain, find(self.subnets, subnet_id)
+        name = instance.name
+        domain = instance.availability_domain
+        subnet = find(self.subnets, subnet_id)
         if not re.fullmatch(r"[a-z][a-z0-9-]{0,30}", name):
             raise invalid(f"The lab takes the displayName {name!r} for a host name, which it is not.")
         spec = topology.VnicSpec("ens3", subnet.name, self._address(subnet, address), name)

@@ -283,11 +283,13 @@ class Network:
                 return
             if mine <= self._undone:
                 raise self._failure
-            asked, network = self._asked, self._state
+            asked = self._asked
+            network = self._state
             try:
                 await self.effects.apply(self.view())
             except Exception as error:
-                self._undone, self._failure = self._asked, error
+                self._undone = self._asked
+                self._failure = error
                 self._state = replace(
                     self._state,
                     vnics=self._network.vnics,
@@ -299,4 +301,5 @@ class Network:
                 )
                 await self.effects.apply(self.view())
                 raise
-            self._in_force, self._network = asked, network
+            self._in_force = asked
+            self._network = network

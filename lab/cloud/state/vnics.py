@@ -47,7 +47,8 @@ class Vnics(Addresses):
 
         Its state is ATTACHING until `settle` is called.
         """
-        instance, subnet = find(self.instances, instance_id), find(self.subnets, subnet_id)
+        instance = find(self.instances, instance_id)
+        subnet = find(self.subnets, subnet_id)
         if instance.lifecycle_state not in ("RUNNING", "STOPPED"):
             raise incorrect_state(f"The instance {instance.id} is {instance.lifecycle_state}.")
         if any(a.instance_id == instance.id and a.lifecycle_state.endswith("ING") for a in self.attachments.values()):
@@ -115,7 +116,8 @@ class Vnics(Addresses):
 
     async def terminate(self, name: str) -> None:
         """Mark an instance as TERMINATED and delete its VNICs. Its reserved addresses remain, unassigned."""
-        instance, state = self.instance_named(name), self._state
+        instance = self.instance_named(name)
+        state = self._state
         for vnic in [v for v in state.vnics.values() if v.instance == name]:
             state = replace(state, private_ips=_left(state.private_ips, vnic.id), ipv6s=_left(state.ipv6s, vnic.id))
             state = replace(state, vnics=without(state.vnics, vnic.id))

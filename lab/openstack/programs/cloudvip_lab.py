@@ -39,7 +39,8 @@ class Driver(api.MechanismDriver):  # type: ignore[misc]
 
 def _notify_lab(*_: object, **__: object) -> None:
     """Send all ports and security group rules to the lab's daemon, and wait until its network enforces them."""
-    plugin, admin = directory.get_plugin(), context.get_admin_context()
+    plugin = directory.get_plugin()
+    admin = context.get_admin_context()
     known = {"ports": plugin.get_ports(admin), "rules": plugin.get_security_group_rules(admin)}
     with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as lab:
         lab.connect(os.environ[LISTENER])

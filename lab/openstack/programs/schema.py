@@ -29,7 +29,8 @@ def main() -> None:
     metadata = head.get_metadata()
     metadata.create_all(engine)
     source = _default_rules()
-    attributes, rules = metadata.tables["standardattributes"], metadata.tables[source.table_name]
+    attributes = metadata.tables["standardattributes"]
+    rules = metadata.tables[source.table_name]
     with engine.begin() as database:
         for template in source.default_template_rules:
             rule = dict(template)

@@ -17,7 +17,8 @@ from cloudvip.engines.steering import MoveError, Steering
 from cloudvip.policy.disk_users import disk_warnings
 
 # Seconds: the poll interval, and how long the hand-over may go without progress.
-_PAUSE, _STALLED = 0.5, 60.0
+_PAUSE = 0.5
+_STALLED = 60.0
 
 
 class EnterMaintenance(MaintenanceTransition):
@@ -28,7 +29,9 @@ class EnterMaintenance(MaintenanceTransition):
     """
 
     def run(self) -> int:
-        mover, before, reason = self._mover, self._before, self._options.reason
+        mover = self._mover
+        before = self._before
+        reason = self._options.reason
         period = before or MaintenancePeriod("", int(mover.clock.now()))
         period = period if reason is None else period._replace(reason=reason)
         is_withdrawn = self._withdrawal.is_withdrawn() and not self._held()
@@ -95,7 +98,8 @@ class EnterMaintenance(MaintenanceTransition):
             raise MoveError(f"no other node could serve group {group}: {error}") from None
 
     def _hand_over(self) -> None:
-        mover, config = self._mover, self._config
+        mover = self._mover
+        config = self._config
         # Check again now that the peers can see this node's maintenance: a peer may be entering it at the same time.
         successors = self._successors()
         steerings: Dict[str, Steering] = {}

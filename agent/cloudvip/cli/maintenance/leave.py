@@ -20,7 +20,8 @@ from cloudvip.report.doctor import doctor
 from cloudvip.report.verdict import ENGINE, NodeVerdict
 
 # Seconds: how long to wait for temporary failures, such as Pacemaker's record of a failed start, and the poll interval.
-_WAIT_SECONDS, _PAUSE = 75.0, 1.0
+_WAIT_SECONDS = 75.0
+_PAUSE = 1.0
 _BY_HAND = "taken out of service by hand"
 _LAST_RESORT = "As a last resort, stop the engine and run: cloudvip claim GROUP"
 _RISK = (
@@ -33,7 +34,9 @@ class LeaveMaintenance(MaintenanceTransition):
     """Returns this node to service. The maintenance state is deleted last, so after a crash it is still in force."""
 
     def run(self) -> int:
-        mover, withdrawal, force = self._mover, self._withdrawal, self._options.force
+        mover = self._mover
+        withdrawal = self._withdrawal
+        force = self._options.force
         is_withdrawn = self._before or withdrawal.is_withdrawn()
         if not is_withdrawn and withdrawal.is_restored() and not (force and withdrawal.lacks_quorum()):
             return self._done(f"is in service. {UNCHANGED}")
@@ -91,7 +94,8 @@ class LeaveMaintenance(MaintenanceTransition):
 
     def _lacked_by_holders(self, with_engine: bool) -> Set[str]:
         """Return the addresses whose links this node lacks, unless a holder serves them. Only the engine can tell."""
-        mover, config = self._mover, self._config
+        mover = self._mover
+        config = self._config
         lacked = set(without_link(config, mover.interfaces()))
         if lacked and with_engine:
             with contextlib.closing(self._engine.exchange(mover, config)) as exchange:

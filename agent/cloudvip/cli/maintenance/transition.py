@@ -19,7 +19,10 @@ class MaintenanceTransition(abc.ABC):
     """One run of `maintenance on` or `off`. Raises MoveError if the node's engine does not support maintenance."""
 
     def __init__(self, mover: Mover, config: Config, options: argparse.Namespace, foreground: Foreground) -> None:
-        self._mover, self._config, self._options, self._foreground = mover, config, options, foreground
+        self._mover = mover
+        self._config = config
+        self._options = options
+        self._foreground = foreground
         self._engine = active_engine(config)
         self._withdrawal = self._engine.withdrawal(mover, config)
         self._before = mover.maintenance.read()

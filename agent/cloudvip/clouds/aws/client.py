@@ -53,7 +53,8 @@ def signed(host: str, region: str, body: bytes, credential: AwsCredential, now: 
         "x-amz-date": stamp,
         "x-amz-security-token": credential.token,
     }
-    names, scope = ";".join(headers), (stamp[:8], region, "ec2", "aws4_request")
+    names = ";".join(headers)
+    scope = (stamp[:8], region, "ec2", "aws4_request")
     lines = ["POST", "/", "", *(f"{name}:{value}" for name, value in headers.items()), "", names, _digest(body)]
     text = "\n".join([_ALGORITHM, stamp, "/".join(scope), _digest("\n".join(lines).encode())])
     key = ("AWS4" + credential.secret).encode()
@@ -102,7 +103,8 @@ class Ec2Client:
 
     def __init__(self, config: Config, state: State, clock: Clock) -> None:
         settings = config.settings
-        self.clock, self._state = clock, state
+        self.clock = clock
+        self._state = state
         self.instance_id = settings.text("instance_id", bool, "the ID of this instance")
         self.metadata_url = settings.url("metadata_url", "http")
         # The instance IDs of the nodes to fence, by node name; empty without fencing.

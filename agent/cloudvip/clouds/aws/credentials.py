@@ -17,10 +17,12 @@ from cloudvip.base.transport import Endpoint
 _TIMEOUT = 2.0
 _ROLES = "iam/security-credentials/"
 # Names of the state files that store the credentials, and the time of their last fetch.
-_FILE, _FETCHED = "token", "token-fetched"
+_FILE = "token"
+_FETCHED = "token-fetched"
 # Seconds: the refresh interval, and the minimum lifetime. AWS guarantees new credentials only five minutes before the
 # old ones expire.
-_REFRESH_INTERVAL, _SHORTEST_LIFE = 100.0, 300.0
+_REFRESH_INTERVAL = 100.0
+_SHORTEST_LIFE = 300.0
 
 
 class Ec2Metadata:

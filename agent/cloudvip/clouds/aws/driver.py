@@ -23,7 +23,8 @@ from cloudvip.clouds.driver import (
 )
 
 # EC2's rate limit for an account is a burst of 50 changes, and then five a second. Leave some for other clients.
-_BURST, _PER_SECOND = 40, 5.0
+_BURST = 40
+_PER_SECOND = 5.0
 # Seconds for which a read may be stale after a change. AWS documents up to five minutes of eventual consistency.
 _STALE = 360.0
 # Prefix of an address's state file, with monotonic times. `first`: when this node moved the address while it did not
@@ -171,7 +172,8 @@ class AwsDriver(Ec2Client, Driver):
         return self.credentials.cached() != self.credentials.fetch()
 
     def facts(self) -> Dict[str, Any]:
-        credential, age = self.credentials.cached(), self.credentials.age()
+        credential = self.credentials.cached()
+        age = self.credentials.age()
         left = None if not credential or age is None else round(credential.expires - self.clock.now())
         return {
             "instance_id": self.instance_id,
@@ -193,7 +195,8 @@ class AwsDriver(Ec2Client, Driver):
 
 
 def _location(vip: Vip, owners: Dict[Part, Optional[str]]) -> Location:
-    own, parts = interface_of(vip), parts_of(vip)
+    own = interface_of(vip)
+    parts = parts_of(vip)
     existing = [owners[part] for part in parts if part in owners]
     gone = missing(part for part in parts if part not in owners)
     if gone and not existing:

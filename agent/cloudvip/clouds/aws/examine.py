@@ -137,7 +137,8 @@ def source_checks(client: Ec2Client, node: NodeView) -> Iterator[Tuple[Sequence[
     try:
         found = _described(client, routed, Deadline(client.clock, node.at_most(_SECONDS))) if routed else {}
     except CloudError as error:
-        found, problem = {}, error
+        found = {}
+        problem = error
     for interface, vips in routed.items():
         subject = f"source/destination check of {vips[0].interface}"
         value = found[interface].findtext("sourceDestCheck") if interface in found else None

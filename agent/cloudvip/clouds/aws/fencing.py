@@ -77,7 +77,8 @@ class Ec2Instances(InstancePower):
     ) -> str:
         sent_at = self.clock.uptime()
         response = self._client.call(action, parameters, deadline, abort_reason)
-        self.queried_uptime, self.response_time = sent_at, response.date or self.clock.now()
+        self.queried_uptime = sent_at
+        self.response_time = response.date or self.clock.now()
         state = text_in(parsed(response, action), action, path)
         self._sources[state] = f"{path} in the response to {action}"
         return state

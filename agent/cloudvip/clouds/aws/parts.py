@@ -12,7 +12,9 @@ from cloudvip.clouds.aws.client import Ec2Client, items_in, text_in
 if TYPE_CHECKING:
     from xml.etree.ElementTree import Element
 
-ASSIGN, REPLACE, ASSOCIATE = "AssignPrivateIpAddresses", "ReplaceRoute", "AssociateAddress"
+ASSIGN = "AssignPrivateIpAddresses"
+REPLACE = "ReplaceRoute"
+ASSOCIATE = "AssociateAddress"
 _MISSING = {
     ASSIGN: "{1} is the primary address of a network interface",
     REPLACE: "the route to {1} in {0} does not exist",
@@ -73,7 +75,8 @@ def parts_of(vip: Vip) -> List[Part]:
     The Elastic IP of a secondary address is not among them, because it follows that address.
     """
     known = Reader(dict(vip.cloud), f"VIP {vip.name}")
-    subnet, allocation = known.optional_text("subnet_id"), known.optional_text("allocation_id")
+    subnet = known.optional_text("subnet_id")
+    allocation = known.optional_text("allocation_id")
     parts = [Part(ASSIGN, subnet, vip.address)] if subnet else []
     for route in known.objects("routes"):
         parts.append(Part(REPLACE, route.text("table", bool, "an ID"), route.text("destination", bool, "a network")))
@@ -116,7 +119,8 @@ def _addresses(client: Ec2Client, parts: Sequence[Part], deadline: Deadline) -> 
     query = filters(
         ("subnet-id", (p.parent_id for p in parts)), ("addresses.private-ip-address", (p.value for p in parts))
     )
-    found, primary = {}, set()
+    found = {}
+    primary = set()
     for item in items_in(client.read(action, query, deadline), action, "networkInterfaceSet"):
         subnet = text_in(item, action, "subnetId")
         primary.add((subnet, text_in(item, action, "privateIpAddress")))

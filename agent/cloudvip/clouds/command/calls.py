@@ -17,9 +17,12 @@ _FILE = "script-calls"
 # The assumed number of API requests of a call. Hetzner's CLI makes four for a claim, and polls once more.
 _REQUESTS = {CLAIM: 5, LOCATE: 1}
 # Seconds: the range of the back-off, and the age at which failures expire.
-_SHORTEST_PAUSE, _LONGEST_PAUSE, _EXPIRY = 1.0, 10.0, 120.0
+_SHORTEST_PAUSE = 1.0
+_LONGEST_PAUSE = 10.0
+_EXPIRY = 120.0
 # Seconds after which failures are an outage, and the longest back-off in one. It ends before the next audit.
-_OUTAGE, _OUTAGE_PAUSE = 150.0, 40.0
+_OUTAGE = 150.0
+_OUTAGE_PAUSE = 40.0
 # The part of the bucket that is kept for the engine's lookups, because they decide whether to claim.
 RESERVE = 0.1
 # The part that claims and their confirmations leave, so that the next planned move can see its result.
@@ -30,7 +33,8 @@ class CallLedger:
     """The node's recent calls of the script. The constructor raises ConfigError, and writing methods raise OSError."""
 
     def __init__(self, settings: Reader, state: State, clock: Clock) -> None:
-        self._state, self._clock = state, clock
+        self._state = state
+        self._clock = clock
         self._capacity = settings.number("burst", 1, 10**9)
         self._per_second = settings.number("per_hour", 1, 10**9) / 3600
 

@@ -19,24 +19,29 @@ from cloudvip.clouds.driver import AssignResult, Driver, Location, NodeView
 # The lock that serialises the claims of all groups: many providers lock a server while one of its addresses changes.
 CLAIM_LOCK = "script-claim."
 # The fill levels of the rate limit's bucket below which reports, and then all callers, reuse recent answers.
-_REPORT_LEVEL, _DECISION_LEVEL = 0.5, 0.25
+_REPORT_LEVEL = 0.5
+_DECISION_LEVEL = 0.25
 # Seconds for which a report may reuse an answer that contradicts this node's claims, as during a move.
 _UNSETTLED_AGE = 3.0
 # Seconds between the confirmations of a claim: the first pause, which doubles, and the longest.
-_FIRST_PAUSE, _LONGEST_PAUSE = 0.5, 4.0
+_FIRST_PAUSE = 0.5
+_LONGEST_PAUSE = 4.0
 
 
 class CommandDriver(Driver):
     """The driver for `cloudvip_cloud: command`. Raises ConfigError if a setting is missing."""
 
     def __init__(self, config: Config, state: State, clock: Clock) -> None:
-        self._config, self._state, self._clock = config, state, clock
+        self._config = config
+        self._state = state
+        self._clock = clock
         self._script = Script(config, state, clock)
         self._ledger = CallLedger(config.settings, state, clock)
 
     def assign(self, vips: Sequence[Vip], deadline: Deadline, abort_reason: AbortReason) -> Iterator[AssignResult]:
         """Claim the VIPs in turn. Give up after twice the script's time limit without a success. Raises OSError."""
-        began, wasted = self._clock.monotonic(), 0.0
+        began = self._clock.monotonic()
+        wasted = 0.0
         waiting = {vip.address: vip for vip in vips}
         attempts: Dict[str, int] = collections.Counter()
         has_claimed = False
@@ -46,7 +51,8 @@ class CommandDriver(Driver):
             return AssignResult(vip, self._clock.monotonic() - began, attempts[vip.address], "", error, note, missing)
 
         while waiting and wasted < 2 * self._script.timeout and deadline.remaining() > 0 and not abort_reason():
-            started, due = self._clock.monotonic(), self._ledger.due(CLAIM, list(waiting))
+            started = self._clock.monotonic()
+            due = self._ledger.due(CLAIM, list(waiting))
             # After a success the API evidently works, so each VIP gets one attempt whatever its back-off.
             due += [address for address in waiting if has_claimed and not attempts[address]]
             if not due:
@@ -58,7 +64,8 @@ class CommandDriver(Driver):
                 with self._state.lock(CLAIM_LOCK):
                     attempts[vip.address] += 1
                     yield finish(vip, None, self._claim(vip, deadline, abort_reason))
-                has_claimed, wasted = True, 0.0
+                has_claimed = True
+                wasted = 0.0
             except BusyError:
                 self._clock.sleep(TICK)
             except CloudError as error:
@@ -86,7 +93,8 @@ class CommandDriver(Driver):
         limit = Deadline(self._clock, min(self._script.timeout, deadline.remaining()))
         self._ledger.spend(CLAIM)
         self._script.run(CLAIM, vip, limit.remaining(), abort_reason)
-        place, pause = self._ask(vip, deadline, abort_reason), _FIRST_PAUSE
+        place = self._ask(vip, deadline, abort_reason)
+        pause = _FIRST_PAUSE
         # Without an answer, trust the exit status: failing the claim would move the group because of an unknown.
         note = f"{vip.address} is not confirmed: {place.detail}" if place.presence is Presence.UNKNOWN else ""
         owner = place.owner
@@ -111,7 +119,8 @@ class CommandDriver(Driver):
     def _working_vip(self) -> Optional[Vip]:
         """Return a VIP of any group whose latest `locate` has not failed, preferably one with a stored answer."""
         vips = (vip for group in self._config.groups.values() for vip in group.vips)
-        working, answers = (v for v in vips if not self._ledger.last_error(LOCATE, v.address)), self._ledger.answers()
+        working = (v for v in vips if not self._ledger.last_error(LOCATE, v.address))
+        answers = self._ledger.answers()
         return min(working, key=lambda vip: answers.get(vip.address, (0, GONE))[1] == GONE, default=None)
 
     def _is_gone(self, vip: Vip, place: Location, deadline: Deadline, abort_reason: AbortReason = str) -> bool:
@@ -152,7 +161,8 @@ class CommandDriver(Driver):
         """Return the recent answers by address if the bucket is below `level`, so that frequent callers cost little."""
         if self._ledger.fill_level() >= level:
             return {}
-        held, found = claimed_addresses(self._state), {}
+        held = claimed_addresses(self._state)
+        found = {}
         for address, (age, owner) in self._ledger.answers().items():
             place = self._script.location(owner)
             is_settled = place.gone or (place.presence is Presence.HERE) == (address in held)
@@ -184,7 +194,8 @@ class CommandDriver(Driver):
         """Return a VIP's location, given the result of `locate`, or None if the script was not called."""
         if place and place.presence is not Presence.UNKNOWN:
             return place
-        error, gone = self._ledger.last_error(LOCATE, vip.address), self._script.location(GONE)
+        error = self._ledger.last_error(LOCATE, vip.address)
+        gone = self._script.location(GONE)
         is_still_gone = GONE in self._ledger.answers().get(vip.address, ()) and self._working_vip()
         with contextlib.suppress(OSError):
             if is_still_gone or (place and self._is_gone(vip, place, deadline)):

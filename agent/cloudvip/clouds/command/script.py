@@ -17,7 +17,8 @@ from cloudvip.base.model import Presence, Vip
 from cloudvip.base.state import State
 from cloudvip.clouds.driver import Location, gone_location
 
-CLAIM, LOCATE = "claim", "locate"
+CLAIM = "claim"
+LOCATE = "locate"
 # The time limit of `locate`, which has to fit into the timeouts of the engines and of `cloudvip status`.
 LOCATE_SECONDS = 5.0
 # Seconds between two checks of whether to abort a call.
@@ -30,7 +31,8 @@ _RECREATE = "create the address at the provider and check its name and id, or se
 _FINAL = 78
 _PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 # How much of the end of the script's output is kept, in bytes, and how much of that a message shows, in characters.
-_KEPT, _SHOWN = 65536, 300
+_KEPT = 65536
+_SHOWN = 300
 # Shorter values, such as "1", are switches. Masking them would garble every message.
 _SHORTEST_SECRET = 4
 # This wrapper kills the script's process group as soon as the pipe on its stdin is closed. The kernel also closes the
@@ -42,7 +44,8 @@ class Script:
     """The script that a configuration names. The constructor raises ConfigError."""
 
     def __init__(self, config: Config, state: State, clock: Clock) -> None:
-        self._config, self._clock = config, clock
+        self._config = config
+        self._clock = clock
         self._path, self._secrets_file = (config.settings.text(key, bool, "a path") for key in ("script", "secrets"))
         self._home = os.path.join(os.path.dirname(state.path("any")), "home")
         self.timeout = config.settings.number("timeout", 1, 3600)
@@ -117,7 +120,8 @@ class Script:
         try:
             os.makedirs(self._home, mode=0o700, exist_ok=True)
             argv = ["/bin/sh", "-c", _WRAPPER, "sh", *self._argv(text), verb]
-            environment, pipe = dict(secrets, **self._environment(vip, seconds)), subprocess.PIPE
+            environment = dict(secrets, **self._environment(vip, seconds))
+            pipe = subprocess.PIPE
             child = subprocess.Popen(
                 argv, 0, stdin=pipe, stdout=pipe, stderr=pipe, cwd=self._home, env=environment, start_new_session=True
             )

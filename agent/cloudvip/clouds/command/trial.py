@@ -19,7 +19,8 @@ class ScriptTrial:
     """The trial of the script in `node.config`. active, active_state: the node's present configuration and state."""
 
     def __init__(self, node: NodeView, active: Optional[Config], active_state: State, clock: Clock) -> None:
-        self._node, self._active_state = node, active_state
+        self._node = node
+        self._active_state = active_state
         self._script = Script(node.config, node.state, clock)
         active = active if active and active.cloud == node.config.cloud else None
         self._installed = Script(active, active_state, clock) if active else None
@@ -42,7 +43,8 @@ class ScriptTrial:
 
     def _examine(self, vip: Vip, place: Location, is_held: bool) -> Optional[Finding]:
         """Return a failure if the answer is unknown, would take a stranger's address, or contradicts the old script."""
-        config, known = self._node.config, self._known.get(vip.address)
+        config = self._node.config
+        known = self._known.get(vip.address)
         if place.presence is Presence.UNKNOWN or place.gone:
             return failure(vip.address, place.detail, place.remedy)
         if place.owner == STRANGER and not vip.is_same(known):

@@ -25,7 +25,8 @@ _TICK = 0.1
 # Stop announcing after a stall of this many seconds, because another node may have taken over.
 _STALL = 1.0
 # Seconds to listen for ARP replies, and for another node's announcements, which repeat every two seconds.
-_REPLY_SECONDS, _ANNOUNCEMENT_SECONDS = 0.5, 2.5
+_REPLY_SECONDS = 0.5
+_ANNOUNCEMENT_SECONDS = 2.5
 
 
 class _ProbeResult(NamedTuple):
@@ -143,7 +144,8 @@ class L2Driver(Driver):
         if not seen.nodes:
             rival = f"{', '.join(seen.devices)} answers for it, and is no node of this cluster" if seen.devices else ""
             return Location(Presence.HERE, owner=vip.mac, rival=rival)
-        first, others = min(seen.nodes), ", ".join(sorted(seen.nodes))
+        first = min(seen.nodes)
+        others = ", ".join(sorted(seen.nodes))
         if not seen.here or (self._outranked(vip, seen) and first in seen.announcing):
             return Location(Presence.ELSEWHERE, owner=seen.nodes[first])
         rival = f"{others} has it too, and must release it"

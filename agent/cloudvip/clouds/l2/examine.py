@@ -26,7 +26,8 @@ def examine(node: NodeView, own_address: Callable[[Interface], str], now: float)
     claims = filter(None, map(node.state.claim, node.config.lingering))
     fresh = {address for claim in claims for address, at in claim.since.items() if now < at + LINGER + _LATE}
     for vip in node.vips:
-        interface, holder = find(node.interfaces, vip), node.locations[vip.address]
+        interface = find(node.interfaces, vip)
+        holder = node.locations[vip.address]
         is_sole_holder = holder.presence is Presence.HERE and not holder.rival
         if (
             is_sole_holder

@@ -8,14 +8,20 @@ import struct
 import time
 from typing import Collection, Dict, List, NamedTuple, Sequence, Set, Tuple
 
-_ARP, _IPV4 = 0x0806, 0x0800
-_REQUEST, _REPLY = 1, 2
-_BROADCAST_MAC, _ZERO_MAC = b"\xff" * 6, bytes(6)
+_ARP = 0x0806
+_IPV4 = 0x0800
+_REQUEST = 1
+_REPLY = 2
+_BROADCAST_MAC = b"\xff" * 6
+_ZERO_MAC = bytes(6)
 # The minimum length of an Ethernet frame, without its checksum.
 _SHORTEST = 60
-_SOLICITATION, _ADVERTISEMENT = 135, 136
-_SOURCE_MAC, _TARGET_MAC = 1, 2
-_IS_ROUTER, _OVERRIDE = 0x80000000, 0x20000000
+_SOLICITATION = 135
+_ADVERTISEMENT = 136
+_SOURCE_MAC = 1
+_TARGET_MAC = 2
+_IS_ROUTER = 0x80000000
+_OVERRIDE = 0x20000000
 _ALL_NODES = "ff02::1"
 # The socket option ICMP6_FILTER, which Python does not define. Each set bit blocks a type of message.
 _FILTER = 1
@@ -24,7 +30,8 @@ _SOLICITED = 0x40000000
 # Seconds after which to repeat a request, because a neighbour may miss one.
 _RESEND_SECONDS = 0.2
 # Pause for _BURST_PAUSE seconds after every _BURST addresses, because a socket buffers only about 250 packets.
-_BURST, _BURST_PAUSE = 32, 0.005
+_BURST = 32
+_BURST_PAUSE = 0.005
 
 
 class AddressProbe(NamedTuple):
@@ -158,7 +165,8 @@ def _arp_only(interface: str) -> socket.socket:
 def _send(channel: socket.socket, probe: AddressProbe) -> None:
     mac = _packed(probe.mac)
     if ":" not in probe.address:
-        sender, target = socket.inet_aton(probe.sender), socket.inet_aton(probe.address)
+        sender = socket.inet_aton(probe.sender)
+        target = socket.inet_aton(probe.address)
         channel.send(_arp(_REQUEST, mac, sender, _ZERO_MAC, target))
         return
     target = socket.inet_pton(socket.AF_INET6, probe.address)
@@ -188,7 +196,8 @@ def _listen(channels: List[socket.socket], end: float, replies: Dict[str, ProbeR
 
 def parse_arp(data: bytes) -> Tuple[str, bytes, bool]:
     """Return an ARP packet's sender IP address and MAC address, and whether it is a gratuitous ARP."""
-    sender, target = data[28:32].ljust(4, b"\0"), data[38:42]
+    sender = data[28:32].ljust(4, b"\0")
+    target = data[38:42]
     return socket.inet_ntoa(sender), data[22:28], sender == target
 
 

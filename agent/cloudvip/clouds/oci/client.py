@@ -40,7 +40,8 @@ class IpKind(NamedTuple):
     name: str
 
 
-_IPV4, _IPV6 = IpKind("privateIps", "PrivateIp"), IpKind("ipv6", "Ipv6")
+_IPV4 = IpKind("privateIps", "PrivateIp")
+_IPV6 = IpKind("ipv6", "Ipv6")
 
 
 class PrivateIp(NamedTuple):

@@ -50,7 +50,8 @@ class OciDriver(OciClient, Driver):
         return holders(self, vips, seconds)
 
     def facts(self) -> Dict[str, Any]:
-        credential, now = self.session.cached(), self.clock.now()
+        credential = self.session.cached()
+        now = self.clock.now()
         return {
             "instance_id": self.settings.instance_id,
             "token_age_seconds": None if credential is None else round(now - credential.issued),
@@ -161,7 +162,8 @@ class OciDriver(OciClient, Driver):
                     vip, self.clock.monotonic() - began, attempts, request_id, None, note, retried=retried
                 )
             except CloudError as error:
-                failure, retried = error, str(error)
+                failure = error
+                retried = str(error)
             self.attempt_failed(retried)
             failures[failure.kind] += 1
             wait = backoff(failure, failures[failure.kind], left(), self.clock.uniform)
@@ -181,7 +183,8 @@ class OciDriver(OciClient, Driver):
                         took = self.clock.monotonic() - began
                         return AssignResult(vip, took, attempts, "", None, missing=missing(vip, found))
                     if found.id != object_id:
-                        object_id, note = found.id, f"the object of {vip.address} is {found.id} now; run the playbook"
+                        object_id = found.id
+                        note = f"the object of {vip.address} is {found.id} now; run the playbook"
                         continue
                     text = f"{failure}; the object exists, so it is the permission or this node's VNIC"
                     hint = "" if found.vnic_id else "; its first VNIC may need more permissions: see cloudvip doctor"
@@ -201,7 +204,8 @@ class OciDriver(OciClient, Driver):
         self, vip: Vip, object_id: str, credential: OciCredential, deadline: Deadline, abort_reason: AbortReason
     ) -> str:
         """Assign the address object to this node's VNIC, and return the request ID."""
-        kind, vnic_id = kind_of(vip), ids(vip).vnic_id
+        kind = kind_of(vip)
+        vnic_id = ids(vip).vnic_id
         operation = "Update" + kind.name
         request = self._request("PUT", f"{kind.path}/{quote(object_id)}", {"vnicId": vnic_id})
         try:

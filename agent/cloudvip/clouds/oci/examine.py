@@ -94,7 +94,8 @@ def examine(client: OciClient, node: NodeView) -> Iterator[Finding]:
 
 def source_checks(client: OciClient, node: NodeView) -> Iterator[Tuple[Sequence[Vip], Finding]]:
     """Yield the routed VIPs of each VNIC, and the finding on its source/destination check."""
-    deadline, routed = Deadline(client.clock, node.at_most(_SECONDS)), node.routed_vips
+    deadline = Deadline(client.clock, node.at_most(_SECONDS))
+    routed = node.routed_vips
     for vnic_id, sample in {ids(vip).vnic_id: vip for vip in routed}.items():
         yield [vip for vip in routed if ids(vip).vnic_id == vnic_id], _source_check(client, sample, deadline)
 
@@ -119,7 +120,8 @@ def _deduplicated(client: OciClient, node: NodeView, findings: Sequence[Finding]
 
 def _metadata(client: OciClient, node: NodeView) -> Iterator[Finding]:
     """Check that the metadata service responds, and reports the configured instance and VNICs."""
-    url, subject = client.settings.metadata_url, "metadata service"
+    url = client.settings.metadata_url
+    subject = "metadata service"
     try:
         service = OciMetadata(url)
         limit = node.at_most(_METADATA_SECONDS)
@@ -198,11 +200,15 @@ def _ocid_vnic_setting(path: Path) -> str:
 def _token(client: OciClient, node: NodeView) -> Iterator[Finding]:
     """Check that the token can be renewed. If no valid token is left, mark all VIPs in `node.locations` as UNKNOWN."""
     # Always renew: a token that was issued before the instance joined its dynamic group is denied until it expires.
-    problem, remedy, temporary = "", "", False
+    problem = ""
+    remedy = ""
+    temporary = False
     try:
         refresh_token(client, node.vips, node.at_most(_TOKEN_SECONDS))
     except CloudError as error:
-        problem, remedy, temporary = str(error), error.remedy, error.kind is not ErrorKind.FATAL
+        problem = str(error)
+        remedy = error.remedy
+        temporary = error.kind is not ErrorKind.FATAL
     credential = client.session.cached()
     left = credential.expires - client.clock.now() if credential else 0.0
     if not problem:
@@ -222,8 +228,11 @@ def _token(client: OciClient, node: NodeView) -> Iterator[Finding]:
 
 def _allowed(client: OciClient, vip: Vip, holder: Location, deadline: Deadline) -> Iterator[Finding]:
     """Test the permission for each API call of a takeover on one VIP. The updates are no-ops."""
-    kind, address = kind_of(vip), vip.address
-    list_call, get_call, update_call = f"List{kind.name}s", "Get" + kind.name, "Update" + kind.name
+    kind = kind_of(vip)
+    address = vip.address
+    list_call = f"List{kind.name}s"
+    get_call = "Get" + kind.name
+    update_call = "Update" + kind.name
     if holder.presence is Presence.UNKNOWN and not holder.refused:
         yield _unanswered(
             client, list_call, f"subnet of {address}: {holder.detail}", not holder.permanent, holder.remedy
@@ -282,8 +291,10 @@ def _first_claims(client: OciClient, node: NodeView, deadline: Deadline) -> Iter
     """Test the permission to assign one unassigned VIP of each subnet, with a wrong ETag so that nothing moves."""
     unassigned = (vip for vip in node.attached_vips if node.locations[vip.address] == Location(Presence.ELSEWHERE))
     for vip in {(kind_of(vip), ids(vip).subnet_id): vip for vip in unassigned}.values():
-        kind, known = kind_of(vip), ids(vip)
-        operation, path = "Update" + kind.name, f"{kind.path}/{quote(known.private_ip_id)}"
+        kind = kind_of(vip)
+        known = ids(vip)
+        operation = "Update" + kind.name
+        path = f"{kind.path}/{quote(known.private_ip_id)}"
         try:
             client.call(operation, "PUT", path, deadline, {"vnicId": known.vnic_id}, if_match="none")
         except CloudError as error:
@@ -313,7 +324,8 @@ def _clock(skew: float) -> Finding:
 
 def _source_check(client: OciClient, vip: Vip, deadline: Deadline) -> Finding:
     """Check that the source/destination check of the VIP's VNIC is off, so that a router can forward through it."""
-    vnic_id, subject = ids(vip).vnic_id, f"source/destination check of {vip.interface}"
+    vnic_id = ids(vip).vnic_id
+    subject = f"source/destination check of {vip.interface}"
     try:
         vnic = client.call("GetVnic", "GET", "vnics/" + vnic_id, deadline).json()
         checked = not required(vnic, "GetVnic", "skipSourceDestCheck", bool)

@@ -70,7 +70,8 @@ class OciFenceDriver(FenceDriver):
     def _fetch_settings(self) -> Reader:
         """Derive the OCI settings from the instance metadata, cache them and return them."""
         service = OciMetadata(self._metadata_url)
-        instance, call = service.json("instance/"), "metadata instance/"
+        instance = service.json("instance/")
+        call = "metadata instance/"
         region = required(instance, call, "regionInfo.regionIdentifier")
         domain = required(instance, call, "regionInfo.realmDomainComponent")
         try:

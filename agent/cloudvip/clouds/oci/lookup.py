@@ -25,7 +25,8 @@ def holders(client: OciClient, vips: Sequence[Vip], seconds: float) -> Dict[str,
     found: Dict[str, Location] = {}
 
     def look(place: Tuple[IpKind, str]) -> None:
-        (kind, subnet_id), subnet_vips = place, places[place]
+        (kind, subnet_id) = place
+        subnet_vips = places[place]
         try:
             skipped: List[CloudError] = []
             ours = {ids(vip).private_ip_id for vip in subnet_vips}

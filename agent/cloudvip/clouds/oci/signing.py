@@ -107,7 +107,10 @@ def _libcrypto() -> Any:
 
     # A handle of the _ssl module also resolves the symbols of the libraries that it links to.
     library = ctypes.CDLL(_ssl.__file__)
-    pointer, number, size, text = ctypes.c_void_p, ctypes.c_int, ctypes.c_size_t, ctypes.c_char_p
+    pointer = ctypes.c_void_p
+    number = ctypes.c_int
+    size = ctypes.c_size_t
+    text = ctypes.c_char_p
     prototypes: Tuple[Tuple[Any, ...], ...] = (
         ("BIO_new_mem_buf", pointer, text, number),
         ("BIO_free", number, pointer),
@@ -122,7 +125,8 @@ def _libcrypto() -> Any:
     )
     for name, result, *arguments in prototypes:
         function = getattr(library, name)
-        function.restype, function.argtypes = result, arguments
+        function.restype = result
+        function.argtypes = arguments
     return library
 
 

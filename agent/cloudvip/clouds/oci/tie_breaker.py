@@ -110,7 +110,8 @@ class OciTieBreaker(TieBreaker):
         return _TaggedVip(vip, dict(tags), required(answer.headers, operation, "etag"))
 
     def _write(self, found: _TaggedVip, deadline: Deadline) -> None:
-        operation, body = "Update" + kind_of(found.vip).name, {"freeformTags": found.tags}
+        operation = "Update" + kind_of(found.vip).name
+        body = {"freeformTags": found.tags}
         self._client.call(operation, "PUT", _path(found.vip), deadline, body, found.etag)
 
 

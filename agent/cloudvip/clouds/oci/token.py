@@ -76,7 +76,8 @@ class Federation:
     def __init__(
         self, settings: OciSettings, state: State, clock: Clock, call_seconds: Callable[[], float] = float
     ) -> None:
-        self._settings, self._call_seconds = settings, call_seconds
+        self._settings = settings
+        self._call_seconds = call_seconds
         self.endpoint = Endpoint(settings.federation_endpoint, settings.ca_bundle, state)
         self._clock = clock
         self.signing_clock = SigningClock(clock, state)
@@ -96,7 +97,8 @@ class Federation:
             "publicKey": _unarmour(public),
             "intermediateCertificates": [_unarmour(issuer)],
         }
-        now, sha256_id = self._clock.now(), "fed-x509-sha256/" + fingerprint(certificate, "sha256")
+        now = self._clock.now()
+        sha256_id = "fed-x509-sha256/" + fingerprint(certificate, "sha256")
         response = self._request_token(dict(body, fingerprintAlgorithm="SHA256"), sha256_id, own_key)
         if response.status in (400, 401):
             # Fall back from SHA-256, which Oracle's Go and Java SDKs use, to SHA-1, which its Python SDK uses.

@@ -31,7 +31,8 @@ _ON = PowerGoal("os-start", ("ACTIVE",), ("powering-on", "powering-off"), _GONE)
 # The other statuses of Nova's API reference, except UNKNOWN.
 _OTHERS = ("ACTIVE", "BUILD", "ERROR", "HARD_REBOOT", "MIGRATING", "PASSWORD", "REBOOT", "REBUILD", "RESIZE")
 _STATUSES = (*_OFF.done, *_UNSTOPPABLE, *_OTHERS, "REVERT_RESIZE", "SOFT_DELETED")
-_SHOW, _TASK = "GET /servers", "OS-EXT-STS:task_state"
+_SHOW = "GET /servers"
+_TASK = "OS-EXT-STS:task_state"
 _ACCESS_RULES_HINT = (
     "Keystone accepts the credential, and Nova does not: its access rules do not permit this call, or Nova or Neutron "
     "has no service_type in [keystone_authtoken] and so refuses all access rules"
@@ -113,7 +114,8 @@ class Nova(InstancePower):
         self, method: str, instance_id: str, path: str, body: bytes, deadline: Deadline, abort_reason: AbortReason = str
     ) -> Response:
         """Call Nova, and retry with a new token if the cached one is rejected. Raises CloudError."""
-        what, target = f"{method} /servers/{instance_id}{path}", f"/servers/{instance_id}{path}"
+        what = f"{method} /servers/{instance_id}{path}"
+        target = f"/servers/{instance_id}{path}"
         for is_new in (not self._token, True):
             if is_new:
                 self._token = self._authenticate(deadline)
@@ -127,7 +129,8 @@ class Nova(InstancePower):
         _checked(response, what)
         if response.date is None:
             raise MissingFieldError(what, "date")
-        self.queried_uptime, self.response_time = sent_at, response.date
+        self.queried_uptime = sent_at
+        self.response_time = response.date
         return response
 
     def _authenticate(self, deadline: Deadline) -> str:
@@ -163,7 +166,8 @@ class OpenStackFenceDriver(TimedFenceDriver):
     """Fences the cluster's nodes through the Nova API."""
 
     def __init__(self, config: Config, state: State, clock: Clock, file: str = FILE) -> None:
-        nova, nodes = Nova(state, clock, file), config.settings.object("instances")
+        nova = Nova(state, clock, file)
+        nodes = config.settings.object("instances")
         own = nodes.text(config.node, bool, "the ID of this server")
         super().__init__(nova, own, nodes.values(), config.node, state)
 

@@ -27,7 +27,8 @@ from cloudvip.core.router.syntax import (
 )
 
 # The ends of a packet's connection, after the user's DNAT and before SNAT.
-_CLIENT, _SERVER = "ct original ip saddr", "ct reply ip saddr"
+_CLIENT = "ct original ip saddr"
+_SERVER = "ct reply ip saddr"
 # For each direction: where the network's address is in a packet and in a connection, and where its peer's is.
 _FIELDS = {"inbound": ("ip daddr", _SERVER, _CLIENT), "outbound": ("ip saddr", _CLIENT, _SERVER)}
 CONNECTION_ENDS = {direction: end for direction, (_field, end, _peer) in _FIELDS.items()}
@@ -84,9 +85,12 @@ def _map(chains: Chains, interface: str, networks: Sequence[RoutedNetwork]) -> N
 
     So the kernel tracks and routes only the known addresses, which are unique, and conntrackd needs no zones.
     """
-    arriving, errors, leaving = {}, {}, {}
+    arriving = {}
+    errors = {}
+    leaving = {}
     for network in networks:
-        (own, _slash, length), known = network.destination.partition("/"), network.known_as.partition("/")[0]
+        (own, _slash, length) = network.destination.partition("/")
+        known = network.known_as.partition("/")[0]
         hosts = IPv4Address(0xFFFFFFFF >> int(length))
         # `goto` ends the lookups, in which the new address might be found again.
         arriving[network.destination] = "goto " + named_chain(

@@ -73,7 +73,8 @@ def _routes(listed: List[Entry], tables: Set[str]) -> Iterator[ForeignEntry]:
             or migrations.is_last_resort(route)
         ):
             continue
-        via, interface = route.get("gateway", ""), route.get("dev", "")
+        via = route.get("gateway", "")
+        interface = route.get("dev", "")
         options = {"via": via, "dev": interface, "metric": route.get("metric"), "table": route.get("table")}
         words = [route.get("type", ""), route["dst"], *(f"{key} {value}" for key, value in options.items() if value)]
         network = IPv4Network(route["dst"])

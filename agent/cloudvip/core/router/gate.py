@@ -17,12 +17,17 @@ from cloudvip.base.netlink import NETLINK_XFRM
 
 # The packet mark that passes the gate. Our table sets it only on unmarked packets, and hides it from filter chains.
 MARK = "0x10000000"
-_ANY, _UNMARKED = "0.0.0.0/0", "mark 0 mask 0xffffffff"
+_ANY = "0.0.0.0/0"
+_UNMARKED = "mark 0 mask 0xffffffff"
 # Together with the match on the mark, these priorities identify our policies. The lower number wins.
 _PRIORITIES = {"allow": 6999, "block": 7000}
-_TCP, _UDP, _SSH = "6", "17", "22"
+_TCP = "6"
+_UDP = "17"
+_SSH = "22"
 # From the kernel's netlink.h and xfrm.h.
-_DELETE_POLICY, _REQUEST_WITH_ACK, _MARK_ATTRIBUTE = 0x14, 0x5, 21
+_DELETE_POLICY = 0x14
+_REQUEST_WITH_ACK = 0x5
+_MARK_ATTRIBUTE = 21
 _DIRECTIONS = {"in": 0, "fwd": 2}
 _LISTED = re.compile(
     r"^src 0\.0\.0\.0/0 dst (\S+) (?:proto (\w+) )?(?:dport (\d+) )?\\\s+dir (in|fwd) (?:action (\w+) )?"

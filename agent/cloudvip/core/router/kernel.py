@@ -104,7 +104,8 @@ def apply(mover: Mover, only_table: bool = False) -> List[str]:
     only_table: leave the routes and sysctls alone. Raises ConfigError, OSError, NetdevError and ProcessError.
     """
     with mover.state.lock(_LOCK, wait=True):
-        config, interfaces = mover.config(), mover.netdev.read()
+        config = mover.config()
+        interfaces = mover.netdev.read()
         routing = routing_of(config)
         lost = list(lost_ranges(_stored_owners(mover), owners_of(routing)))
         # Load the table first, so that a new customer is isolated before it has a route.
@@ -131,7 +132,8 @@ def disable_forwarding(mover: Mover) -> List[str]:
     Return the changes. Raises as apply() does.
     """
     config = mover.config()
-    routing, interfaces = routing_of(config), mover.netdev.read()
+    routing = routing_of(config)
+    interfaces = mover.netdev.read()
     names = set(routing.interface_names(interfaces)) if routing.is_gated else set()
     if routing.cluster and routing.other_networks(interfaces):
         # Keep forwarding on the node's first interface, where the replies for containers and VPNs arrive.
@@ -148,7 +150,8 @@ def _put_table(
     A policy is set only while the table marks the packets that it matches, or if the table cannot be loaded.
     lost: the ranges that are taken from their customers.
     """
-    ip, isolated = mover.netdev, _isolated(mover, routing, interfaces)
+    ip = mover.netdev
+    isolated = _isolated(mover, routing, interfaces)
     is_waiting = routing.sync is not None and not is_settled(mover, claimed_name(mover, routing.sync.group))
     # has_table() does not require the exemption, the clamp or the log, so that a table without them moves no group.
     chains = rules.exempt_ipsec(rules.chains_of(routing, interfaces, isolated, is_waiting))
@@ -160,8 +163,10 @@ def _put_table(
     if (isolated or routing.is_gated) and not migrations.is_service_running(mover.state):
         chains.update(rules.gate_chains(routing.snat_addresses))
         wanted = gate.policies(routing.snat_addresses)
-    table, loaded = rules.table(chains), mover.state.read(_LOADED) or {}
-    common, listed = rules.chains_of(routing, interfaces, isolated, False), ""
+    table = rules.table(chains)
+    loaded = mover.state.read(_LOADED) or {}
+    common = rules.chains_of(routing, interfaces, isolated, False)
+    listed = ""
     generation = nftables.generation()
     try:
         listed = _listed(loaded)
@@ -247,7 +252,8 @@ def _end_connections(
 
 
 def _put_routes(mover: Mover, routing: Routing, interfaces: Sequence[Interface]) -> List[str]:
-    forwarded, lines = routes.wanted(routing, interfaces), []
+    forwarded = routes.wanted(routing, interfaces)
+    lines = []
     missing: Set[routes.StaticRoute] = set()
     stale: Set[routes.StaticRoute] = set()
     kinds = {routes.FORWARDING: forwarded, routes.ANNOUNCED: forwarded, routes.LAST_RESORT: routes.unreachable(routing)}
@@ -290,7 +296,8 @@ def _raise_conntrack_limit() -> List[str]:
     wanted = min(os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") // _MEMORY_PER_ENTRY, _MOST_ENTRIES)
     # The sysctl is missing until nf_conntrack is loaded, and read-only in a container.
     with contextlib.suppress(OSError):
-        limit, buckets = _conntrack_setting("max"), _conntrack_setting("buckets")
+        limit = _conntrack_setting("max")
+        buckets = _conntrack_setting("buckets")
         # The default is the number of buckets, or four times that before Linux 5.15. Any other value is the user's.
         # The buckets stay as they are, because the kernel may drop packets while it resizes the table.
         if limit < wanted and limit in (buckets, 4 * buckets):

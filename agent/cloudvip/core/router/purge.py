@@ -16,14 +16,21 @@ from cloudvip.core.router.ipsec import IpsecPolicy, is_encrypted
 from cloudvip.core.router.routes import outgoing_interfaces
 
 _HEADER = struct.Struct("=IHHII")
-_GET, _DELETE = 0x101, 0x102
-_REQUEST, _DUMP = 0x1, 0x300
+_GET = 0x101
+_DELETE = 0x102
+_REQUEST = 0x1
+_DUMP = 0x300
 # Netlink messages with a lower type are control messages, which end a dump or report an error.
 _FIRST_TYPE = 0x10
 _IPV4 = struct.pack("=BBH", socket.AF_INET, 0, 0)
-_ORIGINAL, _REPLY, _STATUS, _ID, _ZONE = 1, 2, 3, 12, 18
+_ORIGINAL = 1
+_REPLY = 2
+_STATUS = 3
+_ID = 12
+_ZONE = 18
 _HAS_SNAT = 1 << 4
-_ADDRESSES, _SOURCE = 1, 1
+_ADDRESSES = 1
+_SOURCE = 1
 
 
 def purge(kept: Sequence[IPv4Network], must_stop: Callable[[], bool]) -> int:

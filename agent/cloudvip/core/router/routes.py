@@ -12,7 +12,8 @@ METRIC = 7000
 # Each network has two routes, and a protocol and a metric together identify them as cloudvip's. The first one carries
 # the traffic: systemd-networkd never deletes `proto kernel` routes. FRR before 10.2 ignores those, so the second one is
 # there to be announced. FRR takes a metric's top byte as the distance; with 254, the route displaces none of FRR's own.
-FORWARDING, ANNOUNCED = ("kernel", METRIC), ("static", (254 << 24) + METRIC)
+FORWARDING = ("kernel", METRIC)
+ANNOUNCED = ("static", (254 << 24) + METRIC)
 # The routes through an interface vanish with it, and their packets would follow the default route, past isolation and
 # SNAT. So each network and subnet always has an `unreachable` route too, which loses to every other. FRR selects it
 # even at the distance 255, so its metric is not the one by which a route map announces the networks.

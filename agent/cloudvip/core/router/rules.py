@@ -106,7 +106,8 @@ def clamping(routing: Routing, interfaces: Sequence[Interface]) -> Chains:
 
 def gate_chains(snat_addresses: Sequence[str]) -> Chains:
     """Return the chains that mark packets so that they pass the gate. The node's filter chains do not see the mark."""
-    mark, unmark = f"meta mark 0 meta mark set {MARK}", f"meta mark {MARK} meta mark set 0"
+    mark = f"meta mark 0 meta mark set {MARK}"
+    unmark = f"meta mark {MARK} meta mark set 0"
     chains = {"marking": [f"meta nfproto ipv4 {mark}"], "unmarking": [unmark], "unmarking_input": [unmark]}
     if snat_addresses:
         # The kernel matches the gate's policies against the destination that a packet had before NAT.
@@ -189,7 +190,8 @@ def _translate(chains: Chains, routing: Routing, interfaces: Sequence[Interface]
 
 def _translate_alias(chains: Chains, alias: Alias, interface: str) -> None:
     """Add stateless NAT between a VIP and its alias, so that the conntrack entries are the same on all nodes."""
-    vip, leaving = alias.vip.address, f"oifname {interface} ip daddr != {set_of(alias.inside)}"
+    vip = alias.vip.address
+    leaving = f"oifname {interface} ip daddr != {set_of(alias.inside)}"
     for chain, match, field, quoted, old, new in (
         ("arriving", f"iifname {interface}", "daddr", QUOTED_SOURCE, alias.address, vip),
         ("leaving", leaving, "saddr", QUOTED_DESTINATION, vip, alias.address),
@@ -201,7 +203,8 @@ def _translate_alias(chains: Chains, alias: Alias, interface: str) -> None:
 
 def _protect_conntrackd(chains: Chains, sync: SyncSettings, interfaces: Sequence[Interface]) -> None:
     """Let only the peers reach conntrackd, which has no authentication. A customer could spoof a node's address."""
-    ports, peers = f"udp dport {sync.port}-{sync.last_port}", set_of(address for _peer, address in sync.peers)
+    ports = f"udp dport {sync.port}-{sync.last_port}"
+    peers = set_of(address for _peer, address in sync.peers)
     # The `ct state` match also enables connection tracking, which is off until some rule needs it.
     chains["input"] += [
         f'iifname "{interface.name}" ip saddr {peers} {ports} ct state != invalid accept'

@@ -29,7 +29,8 @@ REPORT = "router-sync"
 # The lock that the synchronization service holds while it runs.
 RUNNING = "router-sync."
 # Seconds: the interval between rounds, and the time without a heartbeat after which a peer no longer counts as holder.
-ROUND, SILENCE = 2.0, 5.0
+ROUND = 2.0
+SILENCE = 5.0
 # Seconds for which conntrackd's counts are reused while they agree with the holder's. Each query starts a process.
 _CALM_INTERVAL = 20.0
 # Seconds after a claim at which the new holder commits the cached connections. The old holder accepts connections until
@@ -37,10 +38,12 @@ _CALM_INTERVAL = 20.0
 _COMMITS = (0.0, 1.0, 2.0, 3.0)
 # Seconds: how long a standby's connection count may differ from the holder's before it requests a full resync, and the
 # interval between such requests.
-_RESYNC_DELAY, _RESYNC_INTERVAL = 6.0, 30.0
+_RESYNC_DELAY = 6.0
+_RESYNC_INTERVAL = 30.0
 # Maximum interval at which the holder resends all connections, in seconds.
 _REFRESH = 3600
-_IN_MOVED_TO, _IN_DELETE = 0x80, 0x200
+_IN_MOVED_TO = 0x80
+_IN_DELETE = 0x200
 
 
 class Heartbeat(NamedTuple):
@@ -98,7 +101,8 @@ class Synchronizer:
     def step(self) -> float:
         """Run the takeover steps and the periodic round if they are due, and return the seconds until the next call."""
         self._follow_renaming()
-        mover, group = self._mover, self._sync.group
+        mover = self._mover
+        group = self._sync.group
         if not mover.state.has_claim(group):
             self._committed = self._due = None
             if mover.state.read(kernel.SETTLED):
@@ -124,15 +128,18 @@ class Synchronizer:
     def _take_over(self) -> None:
         mover = self._mover
         if self._committed is None:
-            began, self._committed = mover.clock.monotonic(), {}
+            began = mover.clock.monotonic()
+            self._committed = {}
             self._commit(self._committed)
             self._commit_seconds = round(mover.clock.monotonic() - began, 3)
-        at, now = kernel.claimed_at(mover, self._sync.group), mover.clock.monotonic()
+        at = kernel.claimed_at(mover, self._sync.group)
+        now = mover.clock.monotonic()
         if at is None:
             self._due = None
             return
         if self._due is None:
-            self._due, self._next_round = [now + pause for pause in _COMMITS], now
+            self._due = [now + pause for pause in _COMMITS]
+            self._next_round = now
         if now >= self._due[0]:
             self._due = [due for due in self._due if due > now]
             self._commit(self._committed)
@@ -141,7 +148,9 @@ class Synchronizer:
                 self._run_on(name, Conntrackd.flush_cache)
             self._send_all()
             mover.state.write(kernel.SETTLED, {"claimed_at": at})
-            self._committed, self._due, self._next_round = None, None, now
+            self._committed = None
+            self._due = None
+            self._next_round = now
             repair(mover)
 
     def _commit(self, committed: Dict[str, int]) -> None:
@@ -149,16 +158,20 @@ class Synchronizer:
         counts = self._counts()
         for name in sorted(counts, key=lambda peer: self._heartbeats[peer].at if peer in self._heartbeats else 0.0):
             if counts[name].cached and committed.get(name) != counts[name].changes:
-                began, committed[name] = self._mover.clock.monotonic(), counts[name].changes
+                began = self._mover.clock.monotonic()
+                committed[name] = counts[name].changes
                 self._run_on(name, Conntrackd.commit)
                 took = round((self._mover.clock.monotonic() - began) * 1000)
                 self._mover.log.info(f"router: committed {counts[name].cached} connections of {name} in {took} ms")
 
     def _round(self) -> None:
-        mover, group = self._mover, self._sync.group
+        mover = self._mover
+        group = self._sync.group
         self._problems.clear()
         self._unknown.clear()
-        counts, now, holders = self._recent_counts(), mover.clock.monotonic(), self._holders()
+        counts = self._recent_counts()
+        now = mover.clock.monotonic()
+        holders = self._holders()
         report: Dict[str, Any] = {"holder": None, "known": None, "of_holder": None}
         settled = False
         # A change counter that has dropped means that the daemon was restarted and needs a new full resync.
@@ -200,7 +213,8 @@ class Synchronizer:
 
     def _recent_counts(self) -> Dict[str, ConnectionCounts]:
         """Return the last counts while they agree with the holder's and nothing has changed, or else new ones."""
-        mover, holders = self._mover, self._holders()
+        mover = self._mover
+        holders = self._holders()
         started = [daemon.started_at() for daemon in self._daemons.values()]
         # A holder's count can only change together with the kernel's.
         tracked = sysctl("../netfilter/nf_conntrack_count") if mover.state.has_claim(self._sync.group) else None
@@ -239,7 +253,8 @@ class Synchronizer:
         now = self._mover.clock.monotonic()
         if known is not None and holder not in self._resyncs:
             # Request the first resync here: conntrackd's StartupResync needs 1.4.5, and Enterprise Linux 8 has 1.4.4.
-            self._resyncs[holder], self._resync_at = 0, now + _RESYNC_DELAY
+            self._resyncs[holder] = 0
+            self._resync_at = now + _RESYNC_DELAY
             self._run_on(holder, Conntrackd.request_resync)
         elif known is None or not differs(known, connections):
             self._resync_at = now + _RESYNC_DELAY

@@ -12,7 +12,8 @@ from cloudvip.base.netdev import Interface, name_of
 Chains = Dict[str, List[str]]
 ICMP_ERROR = "icmp type { destination-unreachable, time-exceeded }"
 # The addresses of the packet that an ICMP error quotes.
-QUOTED_SOURCE, QUOTED_DESTINATION = "@th,160,32", "@th,192,32"
+QUOTED_SOURCE = "@th,160,32"
+QUOTED_DESTINATION = "@th,192,32"
 
 
 def interface_of(interfaces: Sequence[Interface], vip: Vip) -> str:
@@ -33,5 +34,6 @@ def requote(field: str, old: str, new: str) -> str:
     old, new: their first addresses. nft does not update the ICMP checksum, so an unused field compensates for the
     difference. It can do so only once for each packet.
     """
-    before, after = int(IPv4Address(old)), int(IPv4Address(new))
+    before = int(IPv4Address(old))
+    after = int(IPv4Address(new))
     return f"@th,32,16 0 {field} set {field} ^ {before ^ after} @th,32,16 set {(before - after) % 0xFFFF}"

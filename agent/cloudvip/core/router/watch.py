@@ -22,7 +22,8 @@ from cloudvip.core.router.settings import routing_of
 # Seconds: the minimum interval between repairs. Netlink events come in bursts.
 _PAUSE = 0.5
 # Seconds between two looks at what causes no event, and between two repairs if nothing seems to have changed.
-_POLL, _SAFETY_NET = 5.0, 120.0
+_POLL = 5.0
+_SAFETY_NET = 120.0
 _ERRORS = (ConfigError, NetdevError, process.ProcessError, OSError)
 
 
@@ -46,9 +47,13 @@ def watch(mover: Mover) -> NoReturn:
     changes = NetlinkWatcher(WITH_POLICIES)
     if changes.problem:
         mover.log.warning(f"router: {changes.problem}; checking every {_POLL:g} s instead")
-    inputs, problem = _inputs(mover), repair(mover)
+    inputs = _inputs(mover)
+    problem = repair(mover)
     systemd.notify("READY=1")
-    logged, dropped, is_due, safety_net = "", 0, True, Deadline(mover.clock, _SAFETY_NET)
+    logged = ""
+    dropped = 0
+    is_due = True
+    safety_net = Deadline(mover.clock, _SAFETY_NET)
     while True:
         try:
             if is_due:

@@ -28,7 +28,8 @@ _SILENCE_LIMIT = 30.0
 _STARTING = 15.0
 # Seconds: the interval and the timeout of the cloud query for VIPs that another node has taken. The API is
 # rate-limited, and there is no hurry, because the cloud delivers a VIP to one node only.
-_CLOUD_EVERY, _CLOUD_TIMEOUT = 10.0, 3.0
+_CLOUD_EVERY = 10.0
+_CLOUD_TIMEOUT = 3.0
 
 
 class _ElectorPoller:
@@ -116,7 +117,9 @@ class ElectorService:
             self._mover.log.decision(
                 "elector", url.partition("?")[0], answer.result, note=tls_error or ("paused" if paused else "")
             )
-        self._result, self._paused, self._tls_error = answer.result, paused, tls_error
+        self._result = answer.result
+        self._paused = paused
+        self._tls_error = tls_error
         self._has_responded = self._has_responded or answer.result != SILENT
         stored = {"word": self._result, "heard": self._has_responded, "paused": paused}
         self._mover.state.write(ELECTOR, dict(stored, refusal=tls_error) if tls_error else stored)

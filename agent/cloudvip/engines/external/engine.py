@@ -75,7 +75,8 @@ class ExternalEngine(Engine):
         # Lazy import: `cloudvip claim` loads this module, and needs no TLS in a plain network.
         from cloudvip.engines.external.query import query_elector
 
-        old, new = query_elector(before).result if before.elector else SILENT, query_elector(node.config)
+        old = query_elector(before).result if before.elector else SILENT
+        new = query_elector(node.config)
         others = [place.owner for place in node.locations.values() if not _no_other_node_has(place) and place.owner]
         if new.tls_error:
             yield failure("elector", f"TLS fails: {new.tls_error}", _TLS)

@@ -11,13 +11,15 @@ from cloudvip.engines.external.query import query_elector
 UNTESTED_PROMOTION = untested("elector", "a promotion by the elector is untested", "check it with its own tools")
 _REMEDY = "see patronictl list, and Patroni's log"
 # Patroni's defaults for `ttl` in seconds, and for `maximum_lag_on_failover` in bytes.
-_TTL, _MAXIMUM_LAG = 30, 1048576
+_TTL = 30
+_MAXIMUM_LAG = 1048576
 
 
 def examine_patroni(config: Config, now: float) -> Iterator[Finding]:
     """Yield the problems that Patroni's REST API shows. Any other elector is untested."""
     answer = query_elector(config)
-    status, leads = answer.body, answer.result == CHOSEN
+    status = answer.body
+    leads = answer.result == CHOSEN
     if not {"patroni", "state"} <= set(status):
         yield UNTESTED_PROMOTION
         return
@@ -50,7 +52,8 @@ def _follows_leader(member: Mapping[str, Any]) -> bool:
 
 
 def _replica(config: Config, status: Mapping[str, Any]) -> Iterator[Finding]:
-    tags, wal = status.get("tags") or {}, status.get("xlog") or {}
+    tags = status.get("tags") or {}
+    wal = status.get("xlog") or {}
     if tags.get("nofailover", str(tags.get("failover_priority")).startswith(("0", "-"))):
         yield failure("elector", "Patroni's tag nofailover or failover_priority forbids a promotion", "remove the tag")
     if status.get("watchdog_failed"):

@@ -28,7 +28,8 @@ class ElectorAnswer(NamedTuple):
 
 def query_elector(config: Config, sibling: str = "") -> ElectorAnswer:
     """Query the elector's URL, or a `sibling` path; 200 means CHOSEN. Each call reads the certificates anew."""
-    url, tls = config.elector or "", config.file.values().get("elector_tls") or {}
+    url = config.elector or ""
+    tls = config.file.values().get("elector_tls") or {}
     endpoint = Endpoint(url, tls.get("cafile"), tls_options=TlsOptions(*map(tls.get, TlsOptions._fields)))
     target = url.split(endpoint.netloc, 1)[1] or "/"
     target = f"{target.partition('?')[0].rstrip('/').rpartition('/')[0]}/{sibling}" if sibling else target

@@ -19,7 +19,8 @@ from cloudvip.engines.keepalived.fault import FAULT, NEUTRAL
 # Prefix of the track files, which keepalived.conf also refers to.
 _TRACKED = "address-"
 # Seconds between two rounds if no netlink event arrives: while there is a problem, and otherwise.
-_PAUSE, _LONG_PAUSE = 1.0, 30.0
+_PAUSE = 1.0
+_LONG_PAUSE = 30.0
 # Consecutive rounds in which no node answers for a group before this node may leave FAULT and serve it. A healthy
 # backup takes over sooner.
 _SILENT_ROUNDS = 3
@@ -32,7 +33,8 @@ class AddressGuard:
     """
 
     def __init__(self, mover: Mover, on_change: Callable[[List[Interface]], object] = len) -> None:
-        self._mover, self._on_change = mover, on_change
+        self._mover = mover
+        self._on_change = on_change
         self._weights: Dict[str, int] = {}
         self._silent: Dict[str, int] = {}
         self._problem = ""
@@ -55,8 +57,10 @@ class AddressGuard:
 
     def step(self) -> None:
         """Check the address and uplinks, and update the track files. Raises ConfigError, NetdevError and OSError."""
-        mover, config = self._mover, self._mover.config()
-        interfaces, own = mover.netdev.read(), (config.site.get("addresses") or {}).get(config.node)
+        mover = self._mover
+        config = self._mover.config()
+        interfaces = mover.netdev.read()
+        own = (config.site.get("addresses") or {}).get(config.node)
         lost = lost_address(config, interfaces)
         # The nodes at both ends of a heartbeat link lose it together, and the holder can go on serving.
         tracked = [] if config.has_heartbeat_link else [each for each in interfaces if own in each.addresses]

@@ -11,7 +11,8 @@ import struct
 import time
 from typing import Collection, Dict, NamedTuple, Sequence, Tuple
 
-VRRP, _IPV4 = 112, 0x0800
+VRRP = 112
+_IPV4 = 0x0800
 _SO_ATTACH_FILTER = 26
 # A BPF program that loads the IP protocol byte, accepts the first 128 bytes of VRRP packets, and drops other packets.
 _ONLY_VRRP = ((0x30, 0, 0, 9), (0x15, 0, 1, VRRP), (0x06, 0, 0, 128), (0x06, 0, 0, 0))

@@ -36,7 +36,8 @@ from cloudvip.engines.keepalived.worker import VrrpWorker, held_until
 PROGRAM = "/usr/sbin/cloudvip"
 _MARKER = "192.0.2.{}"
 _LINE = re.compile(rb'INSTANCE "([^"]+)" ([A-Z_]+) -?\d+\Z')
-_MASTER, _CONTESTED = "MASTER", "MASTER_RX_LOWER_PRI"
+_MASTER = "MASTER"
+_CONTESTED = "MASTER_RX_LOWER_PRI"
 _FAULT = "FAULT"
 # Suffix of the instance with which a holder advertises a group's old virtual router ID during a run. It has no worker.
 _FORMER = ".former"
@@ -67,7 +68,8 @@ def latest_events(lines: List[bytes]) -> List[VrrpEvent]:
         found = _LINE.match(line)
         if not found:
             continue
-        instance, vrrp_state = found.group(1).decode("utf-8", "replace"), found.group(2).decode("ascii")
+        instance = found.group(1).decode("utf-8", "replace")
+        vrrp_state = found.group(2).decode("ascii")
         if instance.endswith(_FORMER):
             continue
         if vrrp_state == _CONTESTED:
@@ -197,7 +199,8 @@ class Consumer:
             # With a slow profile, a whole restart fits into the grace period.
             if not self._present or now - (self._vanished or now) > _STALL_LIMIT:
                 self._began = now
-            self._present, self._vanished = True, None
+            self._present = True
+            self._vanished = None
         elif self._present:
             self._vanished = now if self._vanished is None else self._vanished
             if now - self._vanished >= _GRACE * self._mover.stall_limit:
@@ -263,7 +266,8 @@ class Consumer:
     def _follow_reload(self) -> None:
         """Update the groups and their recorded states: keepalived reports no event for a renamed instance."""
         self._resume()
-        state, routers = self._mover.state, self._routers()
+        state = self._mover.state
+        routers = self._routers()
         gone = [name for name in instances(state) if name not in routers]
         for name in routers if gone and self._present else ():
             if not has_instance(state, name):
@@ -284,7 +288,8 @@ class Consumer:
         config = self._mover.config()
         # A VIP that lingers on the loopback interface must not be mistaken for a marker address.
         own -= {vip.address for group in config.groups.values() for vip in group.vips}
-        state, routers = self._mover.state, self._routers()
+        state = self._mover.state
+        routers = self._routers()
         known = {_MARKER.format(number) for number in routers.values()}
         # An unknown marker means that keepalived has not yet reloaded the new configuration. Until then its instances
         # cannot be mapped to groups, so nothing is released.

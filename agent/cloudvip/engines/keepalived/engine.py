@@ -58,7 +58,8 @@ class KeepalivedEngine(Engine):
         return os.path.exists(_MARK)
 
     def engine_status(self, mover: Mover, config: Config) -> EngineStatus:
-        stopped, unit = stopped_units(*UNITS), _KEEPALIVED_UNIT
+        stopped = stopped_units(*UNITS)
+        unit = _KEEPALIVED_UNIT
         if not stopped:
             confined = _confinement()
             return EngineStatus(self.name, (confined,)) if confined else _instances(mover, config)
@@ -98,7 +99,8 @@ class VrrpWithdrawal(Withdrawal):
     advice = "keepalived is stopped, and does not start before then."
 
     def __init__(self, mover: Mover, config: Config) -> None:
-        self._mover, self._config = mover, config
+        self._mover = mover
+        self._config = config
 
     def is_running(self) -> bool:
         """Return whether keepalived is running, or systemd is restarting it."""
@@ -181,12 +183,16 @@ def _instances(mover: Mover, config: Config) -> EngineStatus:
 
 def _instance(mover: Mover, config: Config, group: str, router: int, adverts: Adverts) -> List[Obstacle]:
     """Return the first obstacle, if any, that would keep keepalived from electing this node for a group."""
-    vrrp_state, others, remedy = last_state(mover.state, group), peers(config), firewall_remedy(config, _VRRP_TRAFFIC)
-    accepted, sender = router in adverts.accepted, adverts.arrived.get(router)
+    vrrp_state = last_state(mover.state, group)
+    others = peers(config)
+    remedy = firewall_remedy(config, _VRRP_TRAFFIC)
+    accepted = router in adverts.accepted
+    sender = adverts.arrived.get(router)
     if sender and not accepted:
         text = f"it does not hear {others.get(sender, sender)}: the firewall of this node drops the VRRP adverts"
         return [Obstacle(text, remedy, SETUP)]
-    fault, journal = f"keepalived is in FAULT for group {group}: ", "journalctl -u keepalived -u cloudvip-vrrp"
+    fault = f"keepalived is in FAULT for group {group}: "
+    journal = "journalctl -u keepalived -u cloudvip-vrrp"
     if vrrp_state == "FAULT" and not has_stepped_down(mover, group):
         return [Obstacle(fault + "a health check fails, or the heartbeat's link is down", journal, TRACKED, (group,))]
     if not vrrp_state and not accepted:

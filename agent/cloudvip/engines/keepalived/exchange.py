@@ -27,16 +27,19 @@ from cloudvip.engines.keepalived.states import last_state
 from cloudvip.engines.peers import peers
 
 # A request that ends with a token is one of HealthExchange.request().
-_REQUEST, _REPLY = b"\x30\x00cloudvip?", b"\x30\x00cloudvip!"
+_REQUEST = b"\x30\x00cloudvip?"
+_REPLY = b"\x30\x00cloudvip!"
 # The consumer's answer to a request, before the groups that it has claimed. It needs no health service.
 _ALIVE = b"\x30\x00cloudvip."
 # Prefix of the track file whose number keepalived adds to an instance's priority, and the weight that makes this node
 # the last choice. The playbook assigns priorities from 40 to 240.
-_WEIGHT, _LAST_CHOICE = "unhealthy-", -201
+_WEIGHT = "unhealthy-"
+_LAST_CHOICE = -201
 # Seconds to wait for the peers' replies.
 _REPLY_TIMEOUT = 2.0
 # The same while a VIP waits for the result, and while a whole group does. A peer that is later counts as silent.
-_QUICK_TIMEOUT, _URGENT_TIMEOUT = 0.7, 0.3
+_QUICK_TIMEOUT = 0.7
+_URGENT_TIMEOUT = 0.3
 # Seconds after which a request that a VIP waits for is repeated.
 _REPEAT = 0.1
 _UNHEARD = SILENT_PEER.with_flaw(MAY_BE_OFF)
@@ -86,7 +89,8 @@ class VrrpHealthExchange(HealthExchange):
             with contextlib.suppress(OSError):
                 set_last_choice(self._mover, self._config, last_choice)
                 self._last_choice = set(last_choice)
-        is_running, groups = has_socket(), self._config.groups
+        is_running = has_socket()
+        groups = self._config.groups
         self._health = health._replace(answered=health.answered if is_running else None)
         self._open()
         health = self._with_engine(self._health, is_running)

@@ -7,14 +7,19 @@ from typing import Optional
 from cloudvip.core.mover import Mover
 
 # Prefix of the track file whose number keepalived adds to an instance's priority. The weight FAULT forces that state.
-_WEIGHT, FAULT, NEUTRAL = "weight-", -254, 0
+_WEIGHT = "weight-"
+FAULT = -254
+NEUTRAL = 0
 # The owners: the consumer's worker, whose requests end when the consumer restarts, and a planned move.
-WORKER, MOVE = "worker", "move"
+WORKER = "worker"
+MOVE = "move"
 
 
 def set_fault(mover: Mover, group: str, owner: str = "", seconds: float = 0.0) -> None:
     """Request FAULT for `seconds`, or with 0 withdraw the owner's request. Expired requests end. Raises OSError."""
-    state, name, now = mover.state, "fault." + group, mover.clock.monotonic()
+    state = mover.state
+    name = "fault." + group
+    now = mover.clock.monotonic()
     with state.lock(name, wait=True):
         requests = {**(state.read(name) or {}), owner: now + seconds}
         valid = {each: until for each, until in requests.items() if until > now}

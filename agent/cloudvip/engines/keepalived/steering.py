@@ -34,8 +34,11 @@ class VrrpSteering(Steering):
     """
 
     def __init__(self, mover: Mover, config: Config, group: str, target: str) -> None:
-        self._mover, self._group, self._router = mover, group, config.vrrp[group]
-        self._config, self._peers = config, peers(config)
+        self._mover = mover
+        self._group = group
+        self._router = config.vrrp[group]
+        self._config = config
+        self._peers = peers(config)
         if last_state(mover.state, group) == "MASTER" and mover.state.held(group):
             self.source = config.node
         else:
@@ -56,8 +59,10 @@ class VrrpSteering(Steering):
 
     def progress(self) -> MoveProgress:
         """Return the move's progress from the VRRP adverts, which show the new master but not its claim's result."""
-        state, group = self._mover.state, self._group
-        master, claim = self._master(), state.claim(group)
+        state = self._mover.state
+        group = self._group
+        master = self._master()
+        claim = state.claim(group)
         if not self._elected:
             # Keep the FAULT weight until the claim is gone: without it, the consumer would release without lingering.
             if master and claim is None:
@@ -69,7 +74,8 @@ class VrrpSteering(Steering):
             else:
                 return MoveProgress()
         # A peer that steps down sends a last advert, so this node's own state decides.
-        is_master, is_late = last_state(state, group) == "MASTER", self._elected == self.source
+        is_master = last_state(state, group) == "MASTER"
+        is_late = self._elected == self.source
         if not is_master and (master or not is_late):
             return self._services_on(master)
         if is_late:
@@ -102,7 +108,8 @@ class VrrpSteering(Steering):
 
 def stand_aside(mover: Mover, config: Config, group: str, ready: Callable[[], None]) -> None:
     """Keep this backup in FAULT until the group's master changes. ready: called once in FAULT. Raises MoveError."""
-    router, seconds = config.vrrp[group], advert_seconds()
+    router = config.vrrp[group]
+    seconds = advert_seconds()
     master = listen([router], seconds).accepted.get(router)
     if master is None:
         raise MoveError(f"this node receives no VRRP adverts from a master of group {group}")

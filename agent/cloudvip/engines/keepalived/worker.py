@@ -29,7 +29,8 @@ from cloudvip.engines.worker import GroupWorker
 # Maximum number of probes that a holder still answers while it releases. Probes are sent twice a second.
 _RELEASE_PROBES = 4
 # The other holder counts as gone after this many unanswered probes at this interval in seconds. A takeover is faster.
-_SILENT_PROBES, _PROBE_EVERY = 3, 5.0
+_SILENT_PROBES = 3
+_PROBE_EVERY = 5.0
 # The same in a cloud, where the probes are a second apart.
 _SILENT_PINGS = 12
 # Seconds to listen for an advert. With every profile, a master sends one within this time.
@@ -89,7 +90,8 @@ class VrrpWorker(GroupWorker):
         unknown peer disturb the election among the other nodes.
         """
         alone, self._alone = self._alone, False
-        mover, name = self._mover, self._name
+        mover = self._mover
+        name = self._name
         if not mover.state.read(HEARD_PEER) and mover.exclusive():
             return self._defer_in_cloud()
         # Probe twice: a holder that has just stepped down may answer once more. If this node went into FAULT for that,
@@ -111,7 +113,8 @@ class VrrpWorker(GroupWorker):
 
     def _defer_in_cloud(self) -> bool:
         """Stay in FAULT while one other machine has all VIPs and answers pings, until this node hears a peer."""
-        mover, name = self._mover, self._name
+        mover = self._mover
+        name = self._name
         try:
             config = mover.config()
             addresses = [vip.address for vip in config.group(name).vips]
@@ -147,8 +150,10 @@ class VrrpWorker(GroupWorker):
 
         A holder whose VIPs may linger keeps the group until it hears another master, because there may be none.
         """
-        mover, name = self._mover, self._name
-        pause, election = Deadline(mover.clock, _FAULT_SECONDS), _FAULT_SECONDS + _ALONE_SECONDS
+        mover = self._mover
+        name = self._name
+        pause = Deadline(mover.clock, _FAULT_SECONDS)
+        election = _FAULT_SECONDS + _ALONE_SECONDS
         with contextlib.suppress(OSError):
             election = _FAULT_SECONDS + election_seconds()
         is_offer = self._held() and mover.record(name).read().release.lingers

@@ -10,7 +10,8 @@ from cloudvip.base.process import ProcessError
 from cloudvip.core.maintenance import LEAVE_COMMAND
 from cloudvip.engines.engine import MAINTENANCE, NO_MEMBER, NO_QUORUM, SETUP, STANDBY, AgentResource, Obstacle
 
-_AGENT, _UNIT_AGENT = "ocf:cloudvip:vips", "ocf:cloudvip:unit"
+_AGENT = "ocf:cloudvip:vips"
+_UNIT_AGENT = "ocf:cloudvip:unit"
 SERVICE = "cloudvip.service."
 # Prefix of the resource group that has the essential services of a VIP group.
 SERVICES = "cloudvip.services."
@@ -92,7 +93,8 @@ def find_obstacles(status: ElementTree.Element, me: str, vital: Optional[Dict[st
     unmanaged = {each.get("id") for each in vip_resources(status) if each.get("managed") == "false" and not idle}
     stopped = {each.get("id") for each in vip_resources(status) if each.get("target_role", "").lower() == "stopped"}
     for name, group in (vital_resources(status) if vital is None else vital).items():
-        change, groups = f"crm_resource --resource {name}", (group,)
+        change = f"crm_resource --resource {name}"
+        groups = (group,)
         if name in unmanaged:
             remedy = f"{change} --meta --delete-parameter is-managed"
             yield Obstacle(f"{name} is not managed", remedy, MAINTENANCE, groups)

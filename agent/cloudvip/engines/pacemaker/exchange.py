@@ -27,17 +27,20 @@ _REQUEST = "cloudvip-examine"
 _UNHEALTHY = "cloudvip-unhealthy-"
 # Seconds: the interval at which the health attribute is renewed, and the age at which a peer's attribute is stale.
 # Pacemaker drops the attributes of a node that leaves, but keeps them if only the health service has stopped.
-_RENEW_INTERVAL, _MAX_AGE = 20.0, 45.0
+_RENEW_INTERVAL = 20.0
+_MAX_AGE = 45.0
 # The state file with each peer's latest timestamp, and the monotonic time at which this node first saw it. Only a
 # change of the timestamp counts, because the clocks may differ.
 _STAMPS = "health-stamps"
 # Seconds for one of Pacemaker's commands, and the same while a VIP waits for it.
-_TIMEOUT, _QUICK_TIMEOUT = 5.0, 1.0
+_TIMEOUT = 5.0
+_QUICK_TIMEOUT = 1.0
 # Stands for the timestamp in a calm cluster, because every node logs each new value of an attribute. Such a value does
 # not expire. Instead, systemd restarts a health service that hangs, and calls withdraw() whenever the service ends.
 _NO_EXPIRY = 0
 # Seconds between two queries of the peers' health, and the same in a calm cluster. Each query starts a process.
-_INTERVAL, _CALM_INTERVAL = 4.0, 10.0
+_INTERVAL = 4.0
+_CALM_INTERVAL = 10.0
 # Seconds after a request, or a change of this node's health, until the cluster counts as calm again.
 _SETTLING = 30.0
 # Seconds that a peer needs to publish the loss of a link, which it may have had at the same moment as this node.
@@ -104,7 +107,8 @@ class AttributeHealthExchange(HealthExchange):
                 for group in {*last_choice, *(self._published[1] if self._published else self._config.groups)}:
                     _attribute(_UNHEALTHY + group, "--update=1" if group in last_choice else "--delete")
                 _attribute(_HEALTH, "--private", f"--update={stamp}-{health.encode(self._config.groups).hex()}")
-                self._published, self._due = (health, set(last_choice)), clock.monotonic() + _RENEW_INTERVAL
+                self._published = (health, set(last_choice))
+                self._due = clock.monotonic() + _RENEW_INTERVAL
                 self._expires = expires
         super().publish(health, last_choice, seconds)
 
@@ -141,7 +145,9 @@ class AttributeHealthExchange(HealthExchange):
 
     def query(self, seconds: float = _TIMEOUT) -> Dict[str, HealthMessage]:
         """Return the peers' health from their node attributes, without those that a peer has stopped renewing."""
-        state, now, found = self._mover.state, self._mover.clock.monotonic(), {}
+        state = self._mover.state
+        now = self._mover.clock.monotonic()
+        found = {}
         stamps = state.read(_STAMPS) or {}
         for node, stamp, message in _HEALTH_VALUE.findall(_values(_HEALTH, seconds)):
             health = decode(bytes.fromhex(message), self._config.groups) if node != self._config.node else None
@@ -201,7 +207,8 @@ class AttributeHealthExchange(HealthExchange):
         now = self._mover.clock.monotonic()
         interval = _CALM_INTERVAL if self._is_calm() else _INTERVAL
         if now >= self._queried_at + interval or any(each.defects for each in self._known_fitness()):
-            self._received, self._queried_at = self.query(), now
+            self._received = self.query()
+            self._queried_at = now
         return self._received
 
     def request(self, token: str, nodes: Collection[str]) -> None:

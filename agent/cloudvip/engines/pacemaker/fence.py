@@ -55,7 +55,8 @@ def main(
 
 
 def _act(options: Dict[str, str], output: TextIO, errors: TextIO, connect: Callable[[], "Fencing"]) -> int:
-    action, plug = options.get("action", "reboot"), options.get("plug", "")
+    action = options.get("action", "reboot")
+    plug = options.get("plug", "")
     # Handle `metadata` first: Pacemaker's controller requests it as an unprivileged user who cannot read our files.
     if action == "metadata":
         from cloudvip.engines.pacemaker.metadata import FENCE

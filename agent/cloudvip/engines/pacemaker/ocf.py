@@ -37,12 +37,15 @@ _CODES = {
 # Seconds of Pacemaker's operation timeout that are reserved for cleaning up and reporting the result.
 _MARGIN = 4.0
 # Seconds: the age of the last audit that the monitor of depth 10 never reaches, and that monitor's timeout.
-_AUDIT_OVERDUE, _AUDIT_SECONDS = 80.0, 30.0
+_AUDIT_OVERDUE = 80.0
+_AUDIT_SECONDS = 30.0
 # The timeout of the audit after a change of the membership. The health checks and a stop wait for it.
 _REJOIN_AUDIT_SECONDS = 3.0
-_COROSYNC, _COROSYNC_STATE = "/etc/corosync/corosync.conf", "/var/lib/corosync"
+_COROSYNC = "/etc/corosync/corosync.conf"
+_COROSYNC_STATE = "/var/lib/corosync"
 # The prefixes of the state files with the group of each probed resource, and of the IDs that the playbook gives.
-_PROBED, _OWN_PREFIX = "resource-", "cloudvip-"
+_PROBED = "resource-"
+_OWN_PREFIX = "cloudvip-"
 
 
 def main(
@@ -84,7 +87,8 @@ def _run(
     if action not in handlers:
         _explain(errors, "unknown action {!r}; expected one of: {}, meta-data".format(action, ", ".join(handlers)))
         return OCF_ERR_UNIMPLEMENTED
-    mover, resource = make_mover(), environment.get("OCF_RESOURCE_INSTANCE", "")
+    mover = make_mover()
+    resource = environment.get("OCF_RESOURCE_INSTANCE", "")
     group = environment.get("OCF_RESKEY_group", "")
     if action == "stop" and not group:
         # Pacemaker passes no parameters when it stops a deleted resource that it found running but never started.
@@ -166,7 +170,8 @@ def _start(mover: Mover, group: str, environment: Mapping[str, str]) -> Result:
                 mover.release(group)
             return Result(Outcome.FAILED, problem)
         seconds -= mover.clock.monotonic() - began
-    patience, engine_knows = PATIENCE, knows_by_revision(environment.get("OCF_RESKEY_revision"))
+    patience = PATIENCE
+    engine_knows = knows_by_revision(environment.get("OCF_RESKEY_revision"))
     if mover.is_guest():
         from cloudvip.engines.pacemaker.restart import prepare_start
 
@@ -251,7 +256,8 @@ def _may_have_rejoined(mover: Mover, group: str) -> bool:
 
 def _is_audit_overdue(mover: Mover, group: str) -> bool:
     """Return whether nothing audits a group. pcs drops the monitor of depth 10 if the user writes any monitor."""
-    claim, last = mover.state.held(group), mover.state.read(AUDITED + group) or {}
+    claim = mover.state.held(group)
+    last = mover.state.read(AUDITED + group) or {}
     age = mover.clock.now() - last.get("at", max(claim.since.values(), default=0.0)) if claim else 0.0
     # A negative age follows a step of the clock.
     return not 0 <= age <= _AUDIT_OVERDUE and not 0 <= age <= mover.pace("audit_interval", 0.0) + _AUDIT_OVERDUE

@@ -15,7 +15,9 @@ from cloudvip.engines.pacemaker import crm_mon
 
 # Seconds between two queries, and until a node may retry a VIP group or a service. The last one paces the moves of a
 # service that is broken on all nodes.
-_INTERVAL, _VIP_DELAY, _SERVICE_DELAY = 4.0, 3.0, 36.0
+_INTERVAL = 4.0
+_VIP_DELAY = 3.0
+_SERVICE_DELAY = 36.0
 
 
 class FailureCleanup:

@@ -25,7 +25,8 @@ class PacemakerSteering(Steering):
     """
 
     def __init__(self, group: str, target: str, is_starting: Callable[[str], bool] = lambda _: False) -> None:
-        self._group, self._resource = group, "cloudvip-" + group
+        self._group = group
+        self._resource = "cloudvip-" + group
         self._constraint = "cloudvip.move." + group
         status = crm_mon.query()
         self.source = _node_of(status, self._resource)
@@ -70,7 +71,8 @@ class PacemakerSteering(Steering):
         The DC would judge an end date by its own clock. So the constraint needs an attribute of the target, whose next
         value all nodes' attrd already hold back for _LIFETIME. Only a new attribute is sure to be written at once.
         """
-        name, attribute = self._constraint, f"cloudvip-move-{self._group}-{os.urandom(4).hex()}"
+        name = self._constraint
+        attribute = f"cloudvip-move-{self._group}-{os.urandom(4).hex()}"
         updater = ["attrd_updater", "--name", attribute, "--node", self.target]
         process.run([*updater, "--update", "1"], timeout=_SECONDS)
         process.run([*updater, "--update-both", "0", "--delay", str(_LIFETIME)], timeout=_SECONDS)

@@ -83,7 +83,8 @@ def _run(argv: Sequence[str], environment: Mapping[str, str], output: TextIO, er
     try:
         code, reason = _act(action, unit, watch, resource, once)
     except (process.ProcessError, OSError) as error:
-        code, reason = OCF_ERR_GENERIC, str(error)
+        code = OCF_ERR_GENERIC
+        reason = str(error)
     if reason and action != "stop":
         watch.record_failure(reason)
     if reason:
@@ -133,7 +134,8 @@ def _start(unit: Unit, watch: ServiceWatch, resource: str) -> str:
             return watch.describe(condition)
         is_late = unit.seconds_left() < 2 * _MARGIN
         if condition is UnitCondition.UP or not problem:
-            health, problem = checker.check(max(_PAUSE, unit.seconds_left() - _MARGIN)), ""
+            health = checker.check(max(_PAUSE, unit.seconds_left() - _MARGIN))
+            problem = ""
             if health is HealthState.HEALTHY:
                 return ""
             if health is HealthState.FAILED or is_late:
@@ -146,7 +148,8 @@ def _start(unit: Unit, watch: ServiceWatch, resource: str) -> str:
 def _stop(unit: Unit, watch: ServiceWatch) -> str:
     unit.forbid()
     watch.forget()
-    problem, state = unit.run_verb("stop"), unit.settled_state()
+    problem = unit.run_verb("stop")
+    state = unit.settled_state()
     if state == "failed":
         unit.reset_failed()
     # systemd also reports a unit that does not exist as inactive, so stopping it succeeds.

@@ -16,7 +16,9 @@ from cloudvip.engines.withdrawal import UNIT_SECONDS, PendingHandover, Withdrawa
 
 _UNIT = "pacemaker.service"
 # Seconds: the timeout of one command, the timeout for the node to join its cluster, and the polling interval.
-_SECONDS, _JOINING, _PAUSE = 10.0, 120.0, 0.5
+_SECONDS = 10.0
+_JOINING = 120.0
+_PAUSE = 0.5
 # Seconds for which a node that has joined waits for quorum. That is short, because the wait blocks `--force`.
 _QUORUM_SECONDS = 15.0
 
@@ -30,7 +32,9 @@ class PacemakerWithdrawal(Withdrawal):
     )
 
     def __init__(self, mover: Mover, config: Config) -> None:
-        self._mover, self._config, self._node = mover, config, config.node
+        self._mover = mover
+        self._config = config
+        self._node = config.node
         device = [DEVICE_UNIT] if config.site.get("quorum_device") and not mover.state.read(DEVICE_SUSPENDED) else []
         self.units = ("corosync.service", *device, _UNIT)
 
@@ -47,7 +51,8 @@ class PacemakerWithdrawal(Withdrawal):
 
         Other nodes in maintenance count as switched off, because they may be rebooted at any time.
         """
-        status, votes = crm_mon.query(), quorum(self._config)
+        status = crm_mon.query()
+        votes = quorum(self._config)
         if status.find("summary/cluster_options[@no-quorum-policy='ignore']") is not None:
             return ""
         if votes.survives_loss is False:

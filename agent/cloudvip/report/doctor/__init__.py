@@ -87,7 +87,8 @@ def _examine(mover: Mover, deadline: Deadline) -> List[Finding]:
         node = ExaminedNode(mover, mover.config(), deadline)
     except ConfigError as error:
         return [failure("configuration", str(error), PLAYBOOK)]
-    findings, changed = examine(node).findings, links.changed_address(node)
+    findings = examine(node).findings
+    changed = links.changed_address(node)
     # On a clone, the other findings compare this machine with the original, and advise becoming like it.
     return list(links.examine_address(node)) if changed and changed.may_be_clone else findings
 
@@ -122,7 +123,8 @@ def _with_maintenance(node: ExaminedNode, findings: List[Finding]) -> List[Findi
         return findings
     remedy = LEAVE_COMMAND + "  # add --force if all other nodes are off"
     found = [Finding(Level.FAILURE, ENGINE, f"{WOULD_NOT}this node is {period}", remedy, kind=MAINTENANCE)]
-    engine, held = node.engine_status, node.mover.state.claimed_groups()
+    engine = node.engine_status
+    held = node.mover.state.claimed_groups()
     is_withdrawn = any(obstacle.kind in (STANDBY, NO_MEMBER) for obstacle in engine.obstacles)
     if held or not (is_withdrawn or engine.unknown):
         text = f"this node still holds {', '.join(held)}" if held else f"{engine.name} has this node in service"
@@ -141,12 +143,14 @@ def cached_node(mover: Mover, config: Config, locations: Optional[Dict[str, Loca
     locations: the Location of each VIP by address, if the caller has just fetched them.
     """
     node = ExaminedNode(mover, config, Deadline(mover.clock, CACHED_SECONDS))
-    node.uses_cache, node.locations = True, locations or {}
+    node.uses_cache = True
+    node.locations = locations or {}
     return node
 
 
 def _configuration(node: ExaminedNode) -> Iterator[Finding]:
-    groups, vips = len(node.config.groups), len(node.vips)
+    groups = len(node.config.groups)
+    vips = len(node.vips)
     yield ok("configuration", f"{groups} group{'s' if groups != 1 else ''}, {vips} VIP{'s' if vips != 1 else ''}")
 
 
@@ -195,7 +199,8 @@ def _checks(node: ExaminedNode) -> Iterator[Finding]:
     reasons = checks.run_checks_as_user(configured, node.at_most(_SECONDS))
     node.failing_checks = reasons
     for check in (each for each in configured if each.name in reasons):
-        name, groups = check.name, (check.group,) if check.group else ()
+        name = check.name
+        groups = (check.group,) if check.group else ()
         text = f"{WOULD_NOT}check {name}{f' of group {check.group}' if groups else ''} fails: {reasons[name]}"
         barred = "cannot hold that group" if groups else "holds no group"
         remedy = fapolicyd.remedy(reasons[name]) or f"cloudvip check {name}; until it passes, this node {barred}"

@@ -16,7 +16,8 @@ from cloudvip.base.systemd import systemctl, unit_of_process
 from cloudvip.engines.registry import ENGINES
 from cloudvip.report.doctor.node import ExaminedNode
 
-_SUBJECT, _FILE = "boot", "boot-cycles"
+_SUBJECT = "boot"
+_FILE = "boot-cycles"
 # This directory changes whenever systemd reloads its units, because the generators' directories are made anew.
 _SYSTEMD = "/run/systemd"
 _SECONDS = 10.0
@@ -54,7 +55,8 @@ def cycles(unit_path: Sequence[str]) -> List[List[str]]:
 
 
 def _cached_cycles(node: ExaminedNode) -> List[List[str]]:
-    loaded, known = os.stat(_SYSTEMD).st_mtime_ns, node.mover.state.read(_FILE) or {}
+    loaded = os.stat(_SYSTEMD).st_mtime_ns
+    known = node.mover.state.read(_FILE) or {}
     if known.get("loaded") == loaded:
         return list(known["cycles"])
     # By default, the computation would omit the generators' output, which enables cloud-init.

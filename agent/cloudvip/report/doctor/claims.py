@@ -41,7 +41,8 @@ def _is_answered(node: ExaminedNode) -> bool:
 def examine(node: ExaminedNode) -> Iterator[Finding]:
     """Report each group's claim as passed, failed or untested. Must run after the cloud step."""
     for name, group in node.config.groups.items():
-        subject, claim = "claim of " + name, node.state.held(name)
+        subject = "claim of " + name
+        claim = node.state.held(name)
         last = node.mover.record(name).read().last_claim
         if claim:
             for cause, remedy in _REMEDIES.items():
@@ -69,7 +70,8 @@ def examine(node: ExaminedNode) -> Iterator[Finding]:
 def examine_limits(node: ExaminedNode) -> Iterator[Finding]:
     """Report exhausted retries, the hold-down after a split, and flapping. Must run after the cloud step."""
     for name, group in node.config.groups.items():
-        subject, reason = "group " + name, given_up(node.mover, name)
+        subject = "group " + name
+        reason = given_up(node.mover, name)
         places = (node.locations.get(vip.address) for vip in group.vips)
         if reason and not all(place and place.presence is Presence.HERE for place in places):
             yield defect(subject, reason, f"stop whatever takes the VIPs, and then: cloudvip claim {name}")
@@ -90,6 +92,7 @@ def examine_limits(node: ExaminedNode) -> Iterator[Finding]:
 
 def _hold_down(node: ExaminedNode, group: str) -> float:
     """Return the seconds that are left of a group's hold-down; 0 unless the engine is still cut off from its peer."""
-    hold_down, engine = node.mover.record(group).read().hold_down, node.engine_status
+    hold_down = node.mover.record(group).read().hold_down
+    engine = node.engine_status
     is_cut_off = group in engine.master_of or (hold_down.unreachable and engine.unreachable)
     return hold_down.seconds_left(node.mover.clock.monotonic()) if is_cut_off else 0.0

@@ -34,7 +34,8 @@ _OTHER_ADDRESS = "give that device or the VIP another address"
 _KERNEL_LATE = 5.0 + CACHED_SECONDS
 _CACHE = "proof"
 # Seconds for which a passed and a failed result are cached. Failures expire sooner, so that a repair shows quickly.
-_PASSED, _FAILED = 600.0, 20.0
+_PASSED = 600.0
+_FAILED = 20.0
 _REPAIR_DEVICE = "repair the device, or correct cloudvip_fence_device; fence_cloudvip -o status -n {} tries it"
 
 
@@ -67,14 +68,17 @@ def examine_devices(node: ExaminedNode, file: str = FILE) -> Iterator[Finding]:
     """Query each peer's fence device, without powering anything on or off. Raises ConfigError."""
     if not node.config.fence_agents:
         return
-    clock, engine = node.mover.clock, node.engine_status
+    clock = node.mover.clock
+    engine = node.engine_status
     devices = DevicePower(clock, file)
     for name in (name for name in node.config.fence_agents if name != node.config.node):
-        subject, is_member = "fencing of " + name, name not in engine.unreachable
+        subject = "fencing of " + name
+        is_member = name not in engine.unreachable
         try:
             state = devices.state(name, Deadline(clock, node.at_most(ANSWER_SECONDS)))
         except CloudError as error:
-            text, remedy = f"its power cannot be read: {error}", _REPAIR_DEVICE.format(name)
+            text = f"its power cannot be read: {error}"
+            remedy = _REPAIR_DEVICE.format(name)
             # A failure only if a group has a resource agent (only such groups wait for fencing) and the peer is up: a
             # node that has lost power has often lost its fence device too.
             if engine.agents and is_member:
@@ -108,7 +112,8 @@ def _holders(node: ExaminedNode) -> Iterator[Finding]:
         claim = node.mover.state.held(name)
         claimed = {vip.address for vip in claim.assigned()} if claim else set()
         for vip in group.vips:
-            holder, subject = locations[vip.address], _HOLDER + vip.address
+            holder = locations[vip.address]
+            subject = _HOLDER + vip.address
             mine = vip.address in claimed
             if holder.presence is Presence.UNKNOWN:
                 text = f"cannot be read, so any other node or instance may have it: {holder.detail}"
@@ -141,7 +146,8 @@ def _holders(node: ExaminedNode) -> Iterator[Finding]:
 
 def _cached(node: ExaminedNode) -> List[Finding]:
     """Return the cloud's warnings and failures, from the cache unless it has expired or its fingerprint differs."""
-    state, clock = node.mover.state, node.mover.clock
+    state = node.mover.state
+    clock = node.mover.clock
     known = state.read(_CACHE) or {}
     if known.get("of") == _fingerprint(node) and clock.monotonic() < known["until"]:
         return [Finding(Level(level), *rest) for level, *rest in known["findings"]]
@@ -187,7 +193,8 @@ def _stale_remedy(node: ExaminedNode, group: str) -> str:
 
 def examine_stale(node: ExaminedNode) -> Iterator[Finding]:
     """Report the claims and the addresses that are left over on this node."""
-    config, interfaces = node.config, node.interfaces
+    config = node.config
+    interfaces = node.interfaces
     names = sorted({*config.groups, *node.mover.state.claimed_groups()})
     held = [claim for claim in map(node.mover.state.claim, names) if claim]
     for claim in held:

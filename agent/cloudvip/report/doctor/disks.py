@@ -61,7 +61,8 @@ def disk_problems(
 
 def _access_problem(disk: Disk, lock: str) -> str:
     """Try the disk, if it is mounted. The mount options alone would not do: XFS still shows `rw` after a shutdown."""
-    mount, action = disk.own_mount(), "read" if "ro" in disk.flags else "write to"
+    mount = disk.own_mount()
+    action = "read" if "ro" in disk.flags else "write to"
     if not mount:
         return ""
     if {"ro", "emergency_ro", "shutdown"} & set(mount.flags) and "ro" not in disk.flags:

@@ -30,7 +30,8 @@ def newest_peer_generation(mover: Mover) -> Optional[PeerGeneration]:
 
 def missed_change(mover: Mover, config: Config) -> str:
     """Describe the configuration change that this node missed, or return "" if none is known. Raises ConfigError."""
-    own, peer = generation_of(config), newest_peer_generation(mover)
+    own = generation_of(config)
+    peer = newest_peer_generation(mover)
     if peer is None or not own.has_missed(peer.generation):
         return ""
     if own.number == peer.generation.number:

@@ -94,7 +94,8 @@ def examine(node: ExaminedNode) -> Iterator[Finding]:
         return
     findings = []
     for hook in hooks:
-        subject, failure = f"hook {hook.label}", _read_result(notify.LAST + hook.key).get("error")
+        subject = f"hook {hook.label}"
+        failure = _read_result(notify.LAST + hook.key).get("error")
         unusable = _unusable_program(subject, shlex.split(hook.target)[0]) if hook.kind == "command" else None
         if unusable:
             findings.append(unusable)
@@ -124,12 +125,14 @@ def send_test(mover: Mover, output: TextIO) -> int:
         owner = pwd.getpwnam(history.USER)
     except KeyError:
         raise ConfigError(f"there is no user {history.USER}") from None
-    config, now = mover.config(), mover.clock.now()
+    config = mover.config()
+    now = mover.clock.now()
     node = config.node or os.uname().nodename
     name = f"{node}-{now * 1000:.0f}-{TEST}"
     event = {"event": TEST, "id": name, "at": round(now, 3), "cluster": config.cluster, "node": node}
     history.enqueue(event, mover.durable, owner)
-    spool, end = State(history.SPOOL), mover.clock.monotonic() + _LATE * len(hooks)
+    spool = State(history.SPOOL)
+    end = mover.clock.monotonic() + _LATE * len(hooks)
     while name in spool.names() and mover.clock.monotonic() < end:
         mover.clock.sleep(_PAUSE)
     spool.remove(name)

@@ -54,10 +54,8 @@ def _finding(own: _Line, value: str, last: _Line) -> Optional[Finding]:
     """Judge one setting. value: the kernel's; last: the line that wins when all files are loaded."""
     is_overridden = last.value != own.value
     if value != own.value:
-        text, remedy = (
-            f"is {value} in the kernel, and the playbook has set {own.value}",
-            f"sysctl -w {own.key}={own.value}",
-        )
+        text = f"is {value} in the kernel, and the playbook has set {own.value}"
+        remedy = f"sysctl -w {own.key}={own.value}"
         if is_overridden:
             text, remedy = f"{text}; {last} overrides that", f"comment out that line, then: {remedy}"
         return defect(own.key, text, remedy)

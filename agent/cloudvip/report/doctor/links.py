@@ -43,7 +43,8 @@ def examine(node: ExaminedNode) -> Iterator[Finding]:
 def _interface(node: ExaminedNode, vip: Vip) -> Iterator[Finding]:
     interface = find(node.interfaces, vip)
     name = interface.name if interface else vip.interface
-    vips, own = node.vips_on(name, node.vips), _own_address(node, vip)
+    vips = node.vips_on(name, node.vips)
+    own = _own_address(node, vip)
     if interface is None:
         node.detached.add(vip.interface)
         yield node.cannot_serve(vips, failure(name, vip.missing_interface, f"attach it, or {PLAYBOOK}"))

@@ -88,9 +88,11 @@ def examine(node: ExaminedNode, routing: Routing, partners: Dict[str, List[str]]
 
     partners: for each interface, those to which it may forward.
     """
-    every, own = served_networks(node, routing), _own_addresses(node)
+    every = served_networks(node, routing)
+    own = _own_addresses(node)
     first = {place.interface: place for place in reversed(every)}
-    places, mark = [place for place in every if place.interface in partners], (" mark " + gate.MARK) * routing.is_gated
+    places = [place for place in every if place.interface in partners]
+    mark = (" mark " + gate.MARK) * routing.is_gated
 
     def paths(place: ServedNetwork, network: IPv4Network) -> List[_Path]:
         """Return sample paths from the part of `place` that is within `network` to the other interfaces' subnets."""
@@ -129,7 +131,8 @@ def examine(node: ExaminedNode, routing: Routing, partners: Dict[str, List[str]]
 
 def _suspects(place: ServedNetwork, entries: Sequence[ForeignEntry]) -> List[ForeignEntry]:
     """Return the foreign routes and rules that might divert a network's traffic from its configured path."""
-    low, high = int(place.network.network_address), int(place.network.broadcast_address)
+    low = int(place.network.network_address)
+    high = int(place.network.broadcast_address)
     found = []
     for entry in entries:
         if int(entry.network.network_address) > high or int(entry.network.broadcast_address) < low:

@@ -53,7 +53,8 @@ def full_file_systems() -> List[str]:
 
 
 def _lock(node: ExaminedNode, group: str) -> Iterator[Finding]:
-    state, clock = node.mover.state, node.mover.clock
+    state = node.mover.state
+    clock = node.mover.clock
     deadline = Deadline(clock, _LOCK_SECONDS)
     try:
         # Skip a claimed group: a legitimate operation of the holder may keep its lock for a minute.

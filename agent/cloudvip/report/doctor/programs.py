@@ -16,7 +16,8 @@ from cloudvip.engines.registry import ENGINES
 from cloudvip.report import history
 from cloudvip.report.doctor.node import ExaminedNode
 
-_SUBJECT, _FILE = "programs", "programs"
+_SUBJECT = "programs"
+_FILE = "programs"
 _SECONDS = 10.0
 # Seconds for which status and metrics rely on a passed trial, which starts up to four interpreters.
 _PASSED = 600.0
@@ -29,7 +30,9 @@ def examine(node: ExaminedNode) -> Iterator[Finding]:
     if not node.config.site:
         return
     yield from _label()
-    trials, state, now = list(_trials(node)), node.mover.state, node.mover.clock.monotonic()
+    trials = list(_trials(node))
+    state = node.mover.state
+    now = node.mover.clock.monotonic()
     passed = state.read(_FILE) or {}
     if not trials or (node.uses_cache and passed.get("of") == repr(trials) and now < passed["until"]):
         return

@@ -14,7 +14,8 @@ from cloudvip.report.verdict import UNKNOWN
 
 _REPAIR = "cloudvip router apply; systemctl status cloudvip-router"
 # The count of a full conntrack table wavers just below the limit, because entries expire.
-_NEARLY_FULL, _FULL = 0.9, 0.99
+_NEARLY_FULL = 0.9
+_FULL = 0.99
 _TABLE = "SNAT and isolation"
 
 
@@ -66,7 +67,8 @@ def examine_capacity(node: ExaminedNode) -> Iterator[Finding]:
     usage = table_usage()
     if not usage or usage < _NEARLY_FULL:
         return
-    subject, remedy = "table of connections", "raise net.netfilter.nf_conntrack_max, also in /etc/sysctl.d"
+    subject = "table of connections"
+    remedy = "raise net.netfilter.nf_conntrack_max, also in /etc/sysctl.d"
     text = f"is {usage:.0%} full, and the kernel drops new connections when it is full"
     if usage >= _FULL and node.routed_vips and not any(map(node.state.has_claim, node.config.routed)):
         yield node.cannot_serve(node.routed_vips, failure(subject, text, remedy, temporary=True))
@@ -107,10 +109,12 @@ def _gate(node: ExaminedNode, routing: Routing) -> Iterator[Finding]:
 
 def _routes(node: ExaminedNode, routing: Routing) -> Iterator[Finding]:
     names = {network.known_as: network.name for network in routing.networks}
-    wanted, present = routes.wanted(routing, node.interfaces), routes.read(node.mover.netdev)
+    wanted = routes.wanted(routing, node.interfaces)
+    present = routes.read(node.mover.netdev)
     # Each read walks all routes of the kernel, so read again only if a change may be in progress.
     if _persists(node, lambda: wanted - present):
-        wanted, present = routes.wanted(routing, node.interfaces), routes.read(node.mover.netdev)
+        wanted = routes.wanted(routing, node.interfaces)
+        present = routes.read(node.mover.netdev)
     if wanted - present:
         first, *more = sorted(wanted - present)
         text = f"{names[first.destination]} has no route {first}" + (

@@ -11,7 +11,8 @@ from typing import Dict, Iterable, Optional, Sequence, Tuple
 _PATH = re.compile(r"/etc/[\w@.+/-]+")
 _MAX_BYTES = 1 << 20
 # The limits of a service's `files`, which every status reads.
-MAX_FILES, MAX_MEGABYTES = 2000, 64
+MAX_FILES = 2000
+MAX_MEGABYTES = 64
 # The digest, which is empty for a missing file, and the time of the last change, by path.
 Fingerprints = Dict[str, Tuple[str, float]]
 

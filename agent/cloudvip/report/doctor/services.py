@@ -36,7 +36,8 @@ class _Placed(NamedTuple):
 
 
 def examine(node: ExaminedNode) -> Iterator[Finding]:
-    services, commands = list(_placed(node)), node.config.site.get("tests", {})
+    services = list(_placed(node))
+    commands = node.config.site.get("tests", {})
     yield from _examine_disks(node, services)
     tests = {s.service.unit: _test(node, s, commands[s.service.unit]) for s in services if s.service.unit in commands}
     failing = run_tests(tests, node.at_most(TEST_SECONDS))
@@ -57,7 +58,8 @@ def failed_services(mover: Mover, config: Config, group: str) -> List[str]:
 def _placed(node: ExaminedNode) -> Iterator[_Placed]:
     for group in node.config.groups:
         states = service_states(node.config.file, group)
-        services, is_held = all_services(node.config.file, group), bool(node.mover.state.held(group))
+        services = all_services(node.config.file, group)
+        is_held = bool(node.mover.state.held(group))
         for index, service in enumerate(services):
             state = states.get(service.unit, "active" if is_held else "inactive")
             yield _Placed(service, group, services[:index], is_held, state)
@@ -66,7 +68,8 @@ def _placed(node: ExaminedNode) -> Iterator[_Placed]:
 def _examine_disks(node: ExaminedNode, services: List[_Placed]) -> Iterator[Finding]:
     """Report the disks' problems, and remove the services that cannot be examined further from `services`."""
     for placed in list(services):
-        name, disk = placed.service.unit, placed.service.disk
+        name = placed.service.unit
+        disk = placed.service.disk
         if not disk or placed not in services:
             continue
         try:
@@ -86,8 +89,10 @@ def _test(node: ExaminedNode, placed: _Placed, command: str) -> ServiceTest:
 
 
 def _examine(node: ExaminedNode, placed: _Placed, failed_test: str) -> Iterator[Finding]:
-    service, state = placed.service, placed.state
-    name, subject = service.unit, "service " + service.unit
+    service = placed.service
+    state = placed.state
+    name = service.unit
+    subject = "service " + service.unit
     if not (placed.is_held or state in (*RUNNING, "inactive", "failed")):
         yield _unavailable(name, state)._replace(groups=(placed.group,))
         return
@@ -141,11 +146,14 @@ def _on_standby(
     node: ExaminedNode, placed: _Placed, unit: Optional[UnitFile], changed: List[str], failed_test: str
 ) -> Finding:
     service = placed.service
-    name, subject, evidence = service.unit, "service " + service.unit, node.mover.evidence(OF_SERVICE + service.unit)
+    name = service.unit
+    subject = "service " + service.unit
+    evidence = node.mover.evidence(OF_SERVICE + service.unit)
     lacking = _lacking_agent(service) if unit is None else list(dict.fromkeys(unit.lacking()))
     lacking = [each for each in lacking if not _is_on_disk(each, placed.earlier)]
     certain = [each for each in lacking if not _may_appear(each, placed.earlier)]
-    kind, has_test = FAILED_BEFORE if service.essential else DEFECT, name in node.config.site.get("tests", {})
+    kind = FAILED_BEFORE if service.essential else DEFECT
+    has_test = name in node.config.site.get("tests", {})
     if certain or (failed_test and not failed_test.startswith((TIMED_OUT, INCONCLUSIVE))):
         text = f"lacks {', '.join(certain)}" if certain else f"fails its test: {failed_test}"
         return _obstacle(placed, text, "set the service up as on the other nodes")
@@ -172,9 +180,12 @@ def _on_standby(
 
 def _record_files(node: ExaminedNode, service: Service, unit: Optional[UnitFile]) -> List[str]:
     """Store the fingerprints of a service's files for the status, and return those that are newer than its start."""
-    name, site, evidence = service.unit, node.config.site, node.mover.evidence(OF_SERVICE + service.unit)
+    name = service.unit
+    site = node.config.site
+    evidence = node.mover.evidence(OF_SERVICE + service.unit)
     files = unit_fingerprints(unit.paths if unit else (), site.get("tests", {}).get(name, ""))
-    listed, started = listed_fingerprints(site.get("files", {}).get(name, ())), evidence.at if evidence else 0.0
+    listed = listed_fingerprints(site.get("files", {}).get(name, ()))
+    started = evidence.at if evidence else 0.0
     node.units[name] = {"files": files, "listed_files": listed, "started_at": started, "essential": service.essential}
     return [path for path, (digest, at) in {**files, **(listed or {})}.items() if digest and at > started]
 

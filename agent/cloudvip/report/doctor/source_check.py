@@ -31,7 +31,9 @@ def read(node: ExaminedNode) -> List[Finding]:
     found = node.driver.examine_source_checks(node)
     # A cloud may report a deleted interface as a denied call.
     results = [(vips, finding) for vips, finding in found if vips[0].interface not in node.detached]
-    before, interfaces, others = stored(node.state), {}, []
+    before = stored(node.state)
+    interfaces = {}
+    others = []
     for vips, finding in results:
         mac = vips[0].mac
         # A failure that names an operation is a denied call, which leaves the check unknown.

@@ -35,7 +35,8 @@ def why_it_stays(mover: Mover, group: str) -> Optional[str]:
 
 def failback(mover: Mover, config: Config, group: str) -> Optional[Dict[str, Any]]:
     """Return the `failback` of a group's status; None unless this node holds it in place of its preferred node."""
-    node, decision = config.preferred_nodes.get(group, config.node), _decision(mover, group)
+    node = config.preferred_nodes.get(group, config.node)
+    decision = _decision(mover, group)
     if node == config.node or not mover.state.has_claim(group):
         return None
     wait = decision.get("wait")
