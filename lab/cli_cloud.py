@@ -22,8 +22,11 @@ from lab.topology import API_ADDRESS
 
 # Terraform's OCI provider sends requests to Oracle's real endpoint for every client that is not listed here.
 CLIENTS = (
-    *("oci_core.VirtualNetworkClient", "oci_core.ComputeClient", "oci_core.BlockstorageClient"),
-    *("oci_identity.IdentityClient", "oci_work_requests.WorkRequestClient"),
+    "oci_core.VirtualNetworkClient",
+    "oci_core.ComputeClient",
+    "oci_core.BlockstorageClient",
+    "oci_identity.IdentityClient",
+    "oci_work_requests.WorkRequestClient",
 )
 
 

@@ -90,9 +90,11 @@ class Pacemaker:
 def active_resources(crm_mon: str, node: str) -> list[str]:
     """The resources that run on `node` and can be moved: primitives and groups, without clones and fence devices."""
     resources = ET.fromstring(crm_mon).find("resources")
+    if resources is None:
+        return []
     return [
         element.attrib["id"]
-        for element in (resources if resources is not None else ())
+        for element in resources
         if element.tag in ("resource", "group")
         and not element.get("resource_agent", "").startswith("stonith:")
         and any(n.get("name") == node for n in element.iter("node"))
@@ -134,7 +136,9 @@ def _crm_problems(views: Mapping[str, str | None], constraints: str | None) -> I
         for history in root.iter("resource_history"):
             if history.get("fail-count", "0") != "0":
                 yield f"{node_name} sees a fail count of {history.get('fail-count')} for {history.get('id')}"
-    for constraint in ET.fromstring(constraints) if constraints else ():
+    if not constraints:
+        return
+    for constraint in ET.fromstring(constraints):
         if constraint.get("id", "").startswith("cli-"):
             yield f"constraint {constraint.get('id')} is left"
 

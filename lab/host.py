@@ -176,7 +176,8 @@ def tear_down() -> None:
     _stop_daemon()
     remove_containers()
     undo_forward(paths.PREFIX, UPLINK_HOST)
-    for name in sorted(p.name for p in paths.NETNS.glob(f"{paths.PREFIX}-*")) if paths.NETNS.is_dir() else []:
+    # A missing directory has no matches.
+    for name in sorted(p.name for p in paths.NETNS.glob(f"{paths.PREFIX}-*")):
         for pid in subprocess.run(
             ["ip", "netns", "pids", name], capture_output=True, text=True, check=False
         ).stdout.split():

@@ -185,7 +185,9 @@ def _client_for(ip: FloatingIp, status: Status) -> Machine:
 
     def distance(client: Machine) -> int:
         subnets = {vnic.subnet for vnic in client.vnics}
-        return 0 if ip.subnet in subnets else 1 if not subnets & attached else 2
+        if ip.subnet in subnets:
+            return 0
+        return 2 if subnets & attached else 1
 
     if not status.clients:
         raise LabError(f"topology {status.topology} has no client that could probe {ip.address}")

@@ -49,8 +49,10 @@ def _is_local(address: str) -> bool:
 
 def _listening(local: Set[str], port: int) -> Set[str]:
     """Return the TCP sockets that listen on `port` of the `local` addresses, named as in /proc/PID/fd."""
+    if not local:
+        return set()
     found = set()
-    for table, family in (("tcp", socket.AF_INET), ("tcp6", socket.AF_INET6)) if local else ():
+    for table, family in (("tcp", socket.AF_INET), ("tcp6", socket.AF_INET6)):
         with contextlib.suppress(OSError), open(f"/proc/net/{table}", encoding="ascii") as stream:
             for row in (line.split() for line in list(stream)[1:]):
                 host, _colon, number = row[1].partition(":")

@@ -138,5 +138,9 @@ class FirewalldTrial:
 def _section(path: Path) -> List[str]:
     """Return the policy or the zone in which a path ends, as its kind, its name, and the part of a zone."""
     policy = _OF_POLICY.fullmatch(path[-1].chain)
+    if policy:
+        return ["policy", policy[1], ""]
     zone = _OF_ZONE.fullmatch(path[-1].chain)
-    return ["policy", policy[1], ""] if policy else ["zone", zone[1], zone[2] or ""] if zone else ["", "", ""]
+    if zone:
+        return ["zone", zone[1], zone[2] or ""]
+    return ["", "", ""]

@@ -224,7 +224,9 @@ def _passed_at(path: Path, other: Path) -> Optional[int]:
             return depth - 1
         if step != of_other:
             return depth if of_other.position > step.position else None
-    return len(other) - 1 if len(other) < len(path) else len(path) - 1 if len(other) > len(path) else None
+    if len(other) == len(path):
+        return None
+    return min(len(other), len(path)) - 1
 
 
 def _is_global(address: str) -> bool:

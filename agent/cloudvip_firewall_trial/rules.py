@@ -21,8 +21,27 @@ _REJECTING = {"reject", "REJECT"}
 _MATCHING = {"payload", "meta", "ct", "cmp", "bitwise", "range", "lookup", "limit", "match"}
 # These keep no state, by the names of nftables and of iptables. If a chain has others, it needs more copies.
 _STATELESS = {
-    *("payload", "meta", "ct", "cmp", "bitwise", "range", "lookup", "fib", "immediate", "reject"),
-    *("tcp", "udp", "icmp", "icmp6", "multiport", "conntrack", "state", "comment", "addrtype", "owner", "REJECT"),
+    "payload",
+    "meta",
+    "ct",
+    "cmp",
+    "bitwise",
+    "range",
+    "lookup",
+    "fib",
+    "immediate",
+    "reject",
+    "tcp",
+    "udp",
+    "icmp",
+    "icmp6",
+    "multiport",
+    "conntrack",
+    "state",
+    "comment",
+    "addrtype",
+    "owner",
+    "REJECT",
     *_LOGGING,
 }
 # How many values of one set are tried.
@@ -100,8 +119,9 @@ class BaseChain:
                 elements = list(constants.of_set(self._sets[name]))
                 found += (each for each in elements if len(each) == 2)
                 found += evenly([each for each in elements if len(each) > 2], _OF_EACH_SET)
-            for ipset in self.ipsets if "set" in _kinds(rule) else ():
-                found += itertools.islice(ipset.named(), _OF_EACH_SET)
+            if "set" in _kinds(rule):
+                for ipset in self.ipsets:
+                    found += itertools.islice(ipset.named(), _OF_EACH_SET)
         length = 4 if family == socket.AF_INET else 16
         # A rule names a network by its first address, which a host there does not have.
         numbers = {as_number(each) + step for each in found if len(each) == length for step in (0, 1)}

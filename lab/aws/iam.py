@@ -140,7 +140,13 @@ def authorize_controller(account: Account, action: str, asked: Object) -> None:
 
 def authorize(account: Account, role: str, instance: str, action: str, asked: Object) -> None:
     """Raise AwsError unless the role's policies allow this instance to call the action on each of its resources."""
-    keys = ("RouteTableId",) if "RouteTableId" in asked else () if ":Describe" in action else _RESOURCES
+    keys: tuple[str, ...]
+    if "RouteTableId" in asked:
+        keys = ("RouteTableId",)
+    elif ":Describe" in action:
+        keys = ()
+    else:
+        keys = _RESOURCES
     named = [
         each for key in keys if key in asked for each in ([asked[key]] if isinstance(asked[key], str) else asked[key])
     ]

@@ -97,7 +97,12 @@ class RouteSocket:
         throws: bool = False,
     ) -> None:
         """Create or replace a route to a nexthop object, a link, the next table or a black hole. Raises OSError."""
-        kind = RTN_THROW if throws else RTN_BLACKHOLE if nexthop is None and index is None else RTN_UNICAST
+        if throws:
+            kind = RTN_THROW
+        elif nexthop is None and index is None:
+            kind = RTN_BLACKHOLE
+        else:
+            kind = RTN_UNICAST
         scope = RT_SCOPE_LINK if index is not None else RT_SCOPE_UNIVERSE
         body = self._route(table, destination, kind, scope)
         if nexthop is not None:

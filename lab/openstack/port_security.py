@@ -59,9 +59,15 @@ def link_local(mac: str) -> IPv6Address:
     return IPv6Address(b"\xfe\x80" + bytes(6) + identifier)
 
 
+def _protocol_number(protocol: str | None) -> int | None:
+    if protocol in _PROTOCOLS:
+        return _PROTOCOLS[protocol]
+    return int(protocol) if protocol else None
+
+
 def _entry(rule: Mapping[str, Any], members: Mapping[str, Iterable[Network]]) -> Entry:
     protocol = rule["protocol"] and str(rule["protocol"])
-    number = _PROTOCOLS[protocol] if protocol in _PROTOCOLS else int(protocol) if protocol else None
+    number = _protocol_number(protocol)
     version = _ANYWHERE[rule["ethertype"]].version
     if group := rule["remote_group_id"]:
         sources = tuple(n for n in members.get(group, ()) if n.version == version)

@@ -8,8 +8,10 @@ import shlex
 PID_FILE = "/run/fapolicyd.pid"
 # Rules last through upgrades, unlike entries in the trust database, which have a file's size and checksum.
 _OWN = (
-    *("path=/usr/sbin/cloudvip", "path=/usr/sbin/fence_cloudvip"),
-    *("dir=/usr/lib/cloudvip/", "dir=/usr/lib/ocf/resource.d/cloudvip/"),
+    "path=/usr/sbin/cloudvip",
+    "path=/usr/sbin/fence_cloudvip",
+    "dir=/usr/lib/cloudvip/",
+    "dir=/usr/lib/ocf/resource.d/cloudvip/",
 )
 # Before version 1.3, `fagenrules --load` does not make the daemon read its rules again.
 ALLOW_OWN = (

@@ -217,9 +217,10 @@ def _routes(interface: VipInterface, link: KernelLink, current: KernelState) -> 
             KernelRoute(interface.table, _ALL_IPV6, gateway, name, ""),
         ]
     by_destination = {route.destination: route for route in routes}
-    for route in current.main if interface.copies_routes else ():
-        if route.interface == name and (has_ipv6 or ":" not in route.destination):
-            by_destination.setdefault(route.destination, route._replace(table=interface.table))
+    if interface.copies_routes:
+        for route in current.main:
+            if route.interface == name and (has_ipv6 or ":" not in route.destination):
+                by_destination.setdefault(route.destination, route._replace(table=interface.table))
     return [*by_destination.values(), *(_router_vip_routes(interface, routes) if interface.via_main_table else ())]
 
 

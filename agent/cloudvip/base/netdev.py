@@ -279,8 +279,14 @@ class Netdev(Ip):
 
     def misplaced(self, interfaces: Sequence[Interface], vips: Iterable[Vip]) -> List[Tuple[Vip, Interface]]:
         """Return the VIPs of a guest that have a host prefix in place of their subnet's, with their interfaces."""
-        found = ((v, at) for v in (vips if self.is_guest() else ()) for at in filter(None, [find(interfaces, v)]))
-        return [(v, at) for v, at in found if 32 in at.addresses.get(v.address, ()) and _may_be_secondary(at, v)]
+        if not self.is_guest():
+            return []
+        found = []
+        for vip in vips:
+            interface = find(interfaces, vip)
+            if interface and 32 in interface.addresses.get(vip.address, ()) and _may_be_secondary(interface, vip):
+                found.append((vip, interface))
+        return found
 
     def replace_misplaced(self, interfaces: Sequence[Interface], vips: Sequence[Vip]) -> None:
         """Give those VIPs their subnet's prefix. They never leave the node, so routes stay. Raises NetdevError."""

@@ -149,7 +149,10 @@ def run_audit(call: Invocation) -> int:
     codes = set()
     for name in [options.group] if options.group else groups:
         wrong, unknown = disagreements(groups[name])
-        codes.add(1 if wrong else 3 if unknown else 0)
+        if wrong:
+            codes.add(1)
+        elif unknown:
+            codes.add(3)
         held = "held by this node" if groups[name]["claimed"] else "not held by this node"
         lines = wrong + [f"unknown: {text}" for text in unknown] or [f"as it should be, {held}"]
         output.write("".join(f"{name}: {line}\n" for line in lines))

@@ -119,7 +119,12 @@ def _restore(call: Invocation) -> int:
             errors = replay(LinkSnapshot(**saved)) if is_rehearsal else restore(LinkSnapshot(**saved), mover.clock)
     except (NetdevError, process.ProcessError) as error:
         errors = [str(error)]
-    outcome = "failed" if errors else "armed" if is_rehearsal else "restored"
+    if errors:
+        outcome = "failed"
+    elif is_rehearsal:
+        outcome = "armed"
+    else:
+        outcome = "restored"
     mover.log.decision(_NAME, "", outcome, problem="; ".join(errors))
     if outcome == "restored":
         mover.state.remove(_NAME)

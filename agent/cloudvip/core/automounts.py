@@ -16,8 +16,13 @@ from cloudvip.core.disks import Disk, read_table, read_text
 FSTAB = "/etc/fstab"
 AUTOFS_MAPS = "/etc/auto.*"
 UNIT_DIRECTORIES = (
-    *("/etc/systemd/system", "/run/systemd/system", "/run/systemd/generator*", "/run/systemd/transient"),
-    *("/usr/local/lib/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system"),
+    "/etc/systemd/system",
+    "/run/systemd/system",
+    "/run/systemd/generator*",
+    "/run/systemd/transient",
+    "/usr/local/lib/systemd/system",
+    "/usr/lib/systemd/system",
+    "/lib/systemd/system",
 )
 _SECONDS = 20.0
 # systemd adds the paths of WorkingDirectory=, StateDirectory=, ListenStream= and the like to the last two.

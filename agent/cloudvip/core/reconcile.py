@@ -152,7 +152,8 @@ def commit(node: LocalNode, claim: Claim) -> int:
     before = node.state.claim(claim.group)
     addresses = {vip.address for vip in claim.vips}
     # Remove the addresses first. Until the new claim is written, the old one lists them for a release.
-    dropped = [vip for vip in (before.vips if before else ()) if vip.address not in addresses]
+    claimed_before = before.vips if before else ()
+    dropped = [vip for vip in claimed_before if vip.address not in addresses]
     dropped = list(removable(node, name, dropped)) if dropped else []
     if dropped:
         node.netdev.remove(node.netdev.read(), dropped)

@@ -95,9 +95,14 @@ def render(samples: Iterable[Sample], labels: Mapping[str, str]) -> str:
             series[name].append(f"{name}{suffix}{{{pairs}}} {int(value) if isinstance(value, bool) else value}")
     lines = []
     for name in filter(series.get, series):
-        kind = "summary" if name == _SUMMARY else "counter" if name.endswith("_total") else "gauge"
-        lines += [f"# HELP {name} {_HELP[name]}", f"# TYPE {name} {kind}", *series[name]]
+        lines += [f"# HELP {name} {_HELP[name]}", f"# TYPE {name} {_metric_type(name)}", *series[name]]
     return "\n".join(lines) + "\n"
+
+
+def _metric_type(name: str) -> str:
+    if name == _SUMMARY:
+        return "summary"
+    return "counter" if name.endswith("_total") else "gauge"
 
 
 def _escape(text: str) -> str:

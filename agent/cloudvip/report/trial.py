@@ -34,8 +34,12 @@ _ARCHIVE = "/usr/lib/cloudvip/cloudvip.zip"
 _PYTHON = "set vip_agent_python to a Python that all users can run, such as the distribution's"
 # The restrictions of cloudvip-vrrp.service, the strictest of the units that call the cloud.
 SANDBOX = (
-    *("CapabilityBoundingSet=CAP_NET_ADMIN", "NoNewPrivileges=yes", "PrivateTmp=yes"),
-    *("ProtectHome=tmpfs", "ProtectSystem=strict", "ReadWritePaths=/run/cloudvip"),
+    "CapabilityBoundingSet=CAP_NET_ADMIN",
+    "NoNewPrivileges=yes",
+    "PrivateTmp=yes",
+    "ProtectHome=tmpfs",
+    "ProtectSystem=strict",
+    "ReadWritePaths=/run/cloudvip",
 )
 # The state file in which the sandboxed process returns its failures.
 _SANDBOX_RESULT = "sandboxed"

@@ -72,7 +72,9 @@ def _rules(behind: Tuple[Tuple[str, Tuple[RoutedNetwork, ...]], ...]) -> Chains:
         if mapped:
             _map(chains, interface, mapped)
     networks = [network for _interface, each in behind for network in each]
-    for direction, (field, _end, _peer) in _FIELDS.items() if networks else ():
+    if not networks:
+        return chains
+    for direction, (field, _end, _peer) in _FIELDS.items():
         _filter(chains, direction, networks)
         chains["counting"] += [
             "counter name " + each for each in lookups(field, "map", _counters(chains, direction, networks))

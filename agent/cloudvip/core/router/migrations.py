@@ -41,7 +41,9 @@ def is_last_resort(route: Entry) -> bool:
 def route_removal(ip: Ip, forwarded: Set[routes.StaticRoute]) -> List[str]:
     """Return the `ip -batch` lines that delete the `unreachable` routes of 0.8.0. Raises NetdevError."""
     lines = routes.commands("delete", routes.read(ip, _LAST_RESORT, _LAST_RESORT), _LAST_RESORT)
+    if not lines:
+        return []
     # FRR keeps one kernel route for each metric, so it has taken the deleted routes for the announced ones.
-    for verb in ("delete", "append") if lines else ():
+    for verb in ("delete", "append"):
         lines += routes.commands(verb, forwarded, routes.ANNOUNCED)
     return lines

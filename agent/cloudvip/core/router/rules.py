@@ -152,7 +152,10 @@ def _check_sources(chains: Chains, names: str) -> None:
     # Forward only from where a route leads back, be it ours or the user's. Before Linux 5.18, only prerouting can ask
     # that. ICMP errors come from any router on the way, and IPsec has checked the source of what it has decrypted.
     chains["reverse_path"] += [
-        *("meta nfproto ipv6 return", f"iifname != {names} return", f"{ICMP_ERROR} return", "meta ipsec exists return"),
+        "meta nfproto ipv6 return",
+        f"iifname != {names} return",
+        f"{ICMP_ERROR} return",
+        "meta ipsec exists return",
         "fib saddr . iif oif missing fib daddr type unicast counter drop",
     ]
 
@@ -175,10 +178,13 @@ def _translate(chains: Chains, routing: Routing, interfaces: Sequence[Interface]
     ]
     # Drop packets that would leave without SNAT: invalid ones, and flows that began before their route or this table.
     chains["untranslated"] += [
-        *("meta nfproto ipv6 return", f"oifname != {names} return"),
-        *("ct status snat return", "ct direction reply return"),
+        "meta nfproto ipv6 return",
+        f"oifname != {names} return",
+        "ct status snat return",
+        "ct direction reply return",
         *exemptions,
-        *("ct state invalid drop", "ct direction original counter drop"),
+        "ct state invalid drop",
+        "ct direction original counter drop",
     ]
     if routing.sync and is_waiting:
         # Drop packets of connections that are not committed yet. The sender then retransmits instead of getting a

@@ -238,6 +238,10 @@ def routing_of(config: Config) -> Routing:
     return routing
 
 
+def _optional_objects(reader: Reader, name: str) -> Sequence[Reader]:
+    return reader.objects(name) if name in reader.names() else ()
+
+
 def _parse(config: Config) -> Routing:
     if "routing" not in config.file.names():
         return Routing()
@@ -258,11 +262,11 @@ def _parse(config: Config) -> Routing:
     )
     aliases = tuple(
         Alias(vip_of(each), _address(each, "address"), each.texts("inside", _is(ipaddress.IPv4Network), "networks"))
-        for each in (top.objects("aliases") if "aliases" in top.names() else ())
+        for each in _optional_objects(top, "aliases")
     )
     local_ports = tuple(
         LocalPort(vip_of(each), *_service(each), each.texts("sources", _is(ipaddress.IPv4Network), "networks"))
-        for each in (top.objects("local_ports") if "local_ports" in top.names() else ())
+        for each in _optional_objects(top, "local_ports")
     )
     sync = _sync(top.object("sync")) if "sync" in top.names() else None
     own = (

@@ -107,8 +107,10 @@ def _vital_resources(cib: Element, config: Config) -> Dict[str, str]:
         members = parent.findall("primitive")
         for index, resource in enumerate(members):
             group = _group_of(_primitive(cib, resource), config)
+            if not group:
+                continue
             needed = [parent, *members[:index]] if parent.tag == "group" else []
-            for each in (*needed, resource) if group else ():
+            for each in (*needed, resource):
                 found.setdefault(each.get("id", ""), group)
     return found
 

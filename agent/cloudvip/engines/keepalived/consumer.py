@@ -269,9 +269,10 @@ class Consumer:
         state = self._mover.state
         routers = self._routers()
         gone = [name for name in instances(state) if name not in routers]
-        for name in routers if gone and self._present else ():
-            if not has_instance(state, name):
-                record_state(state, name, _MASTER if self._is_master(name) else "BACKUP")
+        if gone and self._present:
+            for name in routers:
+                if not has_instance(state, name):
+                    record_state(state, name, _MASTER if self._is_master(name) else "BACKUP")
         for name in gone:
             record_state(state, name, "DELETED")
 

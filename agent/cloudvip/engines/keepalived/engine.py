@@ -35,7 +35,9 @@ from cloudvip.engines.regrouping import former_groups_of, regrouping_defects
 from cloudvip.engines.steering import Steering
 from cloudvip.engines.withdrawal import UNIT_SECONDS, PendingHandover, Withdrawal
 
-_KEEPALIVED_UNIT, _CONSUMER_UNIT = UNITS = ("keepalived.service", "cloudvip-vrrp.service")
+_KEEPALIVED_UNIT = "keepalived.service"
+_CONSUMER_UNIT = "cloudvip-vrrp.service"
+UNITS = (_KEEPALIVED_UNIT, _CONSUMER_UNIT)
 _MARK = "/etc/systemd/system/" + _CONSUMER_UNIT
 _VRRP_TRAFFIC = "VRRP (IP protocol 112)"
 # A virtual router id that no advert has.
@@ -130,7 +132,9 @@ def _confinement() -> Optional[Obstacle]:
     """
     # keepalived may have exited meanwhile.
     with contextlib.suppress(OSError):
-        for pid in unit_property("MainPID", _KEEPALIVED_UNIT) if selinux.is_enforcing() else ():
+        if not selinux.is_enforcing():
+            return None
+        for pid in unit_property("MainPID", _KEEPALIVED_UNIT):
             if not selinux.allows(selinux.process_context(pid), selinux.file_context(FIFO), "fifo_file", "write"):
                 return Obstacle(
                     f"SELinux does not let keepalived write to {FIFO}: the policy module {_POLICY} is not loaded",

@@ -57,7 +57,9 @@ def pending() -> List[str]:
 def remove(names: Sequence[str]) -> None:
     """Delete the named alert files. Raises OSError."""
     with _opened() as descriptor:
-        for name in names if descriptor is not None else ():
+        if descriptor is None:
+            return
+        for name in names:
             os.unlink(name, dir_fd=descriptor)
 
 

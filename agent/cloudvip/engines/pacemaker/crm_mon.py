@@ -41,7 +41,9 @@ def _show_slow_operations(status: ElementTree.Element) -> None:
     """
     online = {node.get("name") for node in status.findall("nodes/node[@online='true']")}
     for node in status.findall("node_history/node"):
-        for history in node if node.get("name") in online else ():
+        if node.get("name") not in online:
+            continue
+        for history in node:
             resource = status.find(f"resources//resource[@id='{history.get('id')}']")
             for running in history.findall("operation_history[@call='-1']"):
                 if resource is not None and running.get("task") in _ROLE_DURING:
@@ -180,12 +182,17 @@ def barred_by_failure(status: ElementTree.Element, node: str) -> Set[str]:
 
 def _has_failed(entry: ElementTree.Element) -> bool:
     """Return whether a resource's fail count on a node has reached its migration-threshold."""
-    # Pacemaker's INFINITY is 1,000,000.
-    failures, limit = (
-        1_000_000 if text == "INFINITY" else int(text) if text.isdecimal() else 0
-        for text in (entry.get(key, "0").lstrip("+") for key in ("fail-count", "migration-threshold"))
-    )
+    failures = _parse_count(entry.get("fail-count", "0"))
+    limit = _parse_count(entry.get("migration-threshold", "0"))
     return 0 < limit <= failures
+
+
+def _parse_count(text: str) -> int:
+    """Parse a count that may be Pacemaker's INFINITY. Return 0 for a negative or malformed one."""
+    text = text.lstrip("+")
+    if text == "INFINITY":
+        return 1_000_000
+    return int(text) if text.isdecimal() else 0
 
 
 def _attributes(status: ElementTree.Element, path: str) -> Dict[str, str]:

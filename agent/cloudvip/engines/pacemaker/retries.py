@@ -37,7 +37,9 @@ class FailureCleanup:
         status = crm_mon.query()
         self._since = {name: self._since.get(name, now) for name in _handled_failures(status, node)}
         # While a service starts or stops, the rest of a failed group may not have moved yet.
-        for name, since in [] if crm_mon.busy_resources(status) else list(self._since.items()):
+        if crm_mon.busy_resources(status):
+            return
+        for name, since in list(self._since.items()):
             if now - since >= (_SERVICE_DELAY if name.startswith(crm_mon.SERVICE) else _VIP_DELAY):
                 del self._since[name]
                 # Without --force, the other members of the resource's group would lose their counts too.

@@ -46,9 +46,27 @@ _PAUSE = 3.0
 _STARTING = "is it starting? Look again"
 # The sections for which a step reports passed, failed or untested. The cloud's own section is one of them.
 _EXAMINED = (
-    *("cloud", "groups", "former_groups", "generation", "interfaces", "shared_interfaces", "lingering"),
-    *("router", "routing", "routed_groups", "services", "ocf_services", "fence_agents", "elector", "elector_tls"),
-    *("vrrp", "engine_objects", "peer_traffic", "watches_health", "mtus", "foreign_engine"),
+    "cloud",
+    "groups",
+    "former_groups",
+    "generation",
+    "interfaces",
+    "shared_interfaces",
+    "lingering",
+    "router",
+    "routing",
+    "routed_groups",
+    "services",
+    "ocf_services",
+    "fence_agents",
+    "elector",
+    "elector_tls",
+    "vrrp",
+    "engine_objects",
+    "peer_traffic",
+    "watches_health",
+    "mtus",
+    "foreign_engine",
 )
 # The sections that only name or tune something.
 _DESCRIPTIVE = ("version", "format", "cluster", "node", "nodes", "neighbours", "pace", "preferred_nodes", "site")

@@ -25,7 +25,10 @@ def examine(node: ExaminedNode) -> Iterator[Finding]:
         return
     found = list(_settings(node, partners))
     # With forwarding switched off, no packet would get as far as the routes or the rules.
-    for step in () if found else (_routing, routed_traffic.examine):
+    if found:
+        yield from found
+        return
+    for step in (_routing, routed_traffic.examine):
         try:
             found += step(node, routing, partners)
         except (NetdevError, process.ProcessError) as error:

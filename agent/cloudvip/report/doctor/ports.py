@@ -51,8 +51,10 @@ def examine_peers(node: ExaminedNode) -> Iterator[Finding]:
 def _peer_traffic(node: ExaminedNode) -> Dict[TrafficClass, str]:
     own = node.config.site.get("addresses", {}).get(node.config.node)
     interfaces = tuple(each.name for each in node.interfaces if own in each.addresses)
+    if not interfaces:
+        return {}
     found = {}
-    for each in node.config.file.values().get("peer_traffic", ()) if interfaces else ():
+    for each in node.config.file.values().get("peer_traffic", ()):
         # Each node sends by itself, and none answers.
         port = each["port"]
         traffic = TrafficClass("", "", each["protocol"], str(port or ""), interfaces, port, each["protocol"] != UDP)

@@ -67,7 +67,9 @@ def _misrouted(node: ExaminedNode) -> Iterator[Finding]:
     Only VIPs that are on this node can be checked: the kernel refuses a route lookup from an address that it lacks.
     """
     with_table = {address for interface in vip_interfaces(node.config.file) for address in interface.vips}
-    for vip in [] if node.config.router else node.vips:
+    if node.config.router:
+        return
+    for vip in node.vips:
         # Only clouds are known to drop such replies. Elsewhere, check only the VIPs that have their own routing table.
         if not node.config.exclusive and vip.address not in with_table:
             continue
