@@ -16,8 +16,9 @@ from bench.stats import Measure, Series
 
 _GROUP = "crm_resource --resource cloudvip-main"
 _SETTLE = "crm_resource --wait --timeout=60s"
-# Seconds: Pacemaker's monitor interval, and a round of the health service.
+# Pacemaker's monitor interval.
 _MONITOR_SECONDS = 5
+# The length of a round of the health service.
 _ROUND_SECONDS = 2
 _AGENT = "OCF_ROOT=/usr/lib/ocf OCF_RESKEY_group=main /usr/lib/ocf/resource.d/cloudvip/vips"
 _IS_RECORDING = '[ "$(ls /run/cloudvip/events)" ] || pgrep -f "cloudvip histor[y]" >&2'

@@ -16,8 +16,9 @@ from bench.stats import Measure, Series, Unit
 
 ENGINE_UNITS = ("corosync", "pacemaker", "keepalived")
 _NODES = ("vr1", "vr2", "vr3")
-# Seconds: each timer fires in this time. Before it, a node has to calm down after the playbook's run.
+# Seconds for which a node is watched. Each timer fires in this time.
 _WATCHED = "300"
+# Seconds in which a node calms down after the playbook's run.
 _SETTLING = "90"
 # The most CPU time, as a multiple of that of the previous release.
 _CPU_BUDGET = 1.1

@@ -28,9 +28,11 @@ _PAIRS = 20
 _IDLE = "idle"
 _WITH_PAIRS = f"{_PAIRS} veth pairs a second"
 _WITH_ROUTES = f"{_ROUTES:,} routes"
-# Seconds: before a load is watched, while it is watched, and until a lost link counts as not failed over.
+# Seconds before a load is watched.
 _SETTLING = {_IDLE: 40, _WITH_PAIRS: 2, _WITH_ROUTES: 5}
+# Seconds for which a load is watched.
 _WATCHED = 60
+# Seconds until a lost link counts as not failed over.
 _PATIENCE = 60
 _VIA = "via $(ip route show default | awk '{print $3; exit}') protocol bgp"
 _ADD_ROUTES = rf"""

@@ -20,10 +20,11 @@ from bench.stats import Measure, Series
 from lab import app, paths
 from lab.fabric import ns
 
-# In seconds: Pacemaker's monitor interval, how long a service must answer to count as recovered, and the outage after
-# which the benchmark gives up.
+# Pacemaker's monitor interval, in seconds.
 INTERVAL = 10
+# Seconds for which a service must answer to count as recovered.
 _STEADY = 12
+# Seconds of outage after which the benchmark gives up.
 NEVER = 90
 _SCRIPTS: Mapping[str, str] = {
     "crashes once": app.CRASH,

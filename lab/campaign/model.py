@@ -152,9 +152,9 @@ class Model:
                 node.lacks_quorum = has_votes
                 node.engine_stopped = node.maintenance and not has_votes
             case "freeze" | "hang":
+                node.fault = step.action
                 # A frozen node that resumes may find that its peer has taken the VIPs. As after a partition, it then
                 # refuses them until it sees the peer.
-                node.fault = step.action
                 node.may_hold_down = True
             case "linkdown":
                 node.fault = step.action

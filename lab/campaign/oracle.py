@@ -12,9 +12,9 @@ from lab.campaign.model import Model, Step
 from lab.clock import Clock
 from lab.probe import NS_PER_S, Measurement, Sample, Target
 
-# In seconds: the longest back-off that cloudvip may wait before retrying a recovery, and the failure detection time
-# with `cloudvip_profile: fast`, rounded up.
+# The longest back-off that cloudvip may wait before retrying a recovery, in seconds.
 _PACING = 60.0
+# Seconds to detect a failure with `cloudvip_profile: fast`, rounded up.
 _PROFILE = 2.0
 # Seconds until the cluster notices a failed service or uplink. With Pacemaker, that takes two runs of the health check
 # or one monitor interval.
@@ -24,8 +24,9 @@ _DETECTION = 10.0
 _STEADY = 2.0
 _STEADY_AFTER_ELECTION = 6.0
 _POLL_SECONDS = 0.5
-# Seconds: the default `start_period` of a service's check, and the time within which the check passes after a crash.
+# The default `start_period` of a service's check, in seconds.
 _START_PERIOD = 60.0
+# Seconds within which the check passes after a crash.
 _FIRST_CHECK = 20.0
 
 

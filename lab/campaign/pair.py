@@ -42,9 +42,11 @@ _BRIDGED = _Site("uplinks", "inventory/lab-l2", "10.20.3", "10.20.1", _UPLINK)
 _LAB = str(Path(sys.executable).with_name("lab"))
 # The last octet of the first VIP. VIPs that are added later count up from it; nodes and clients have lower addresses.
 _FIRST_VIP = 101
-# Seconds: the timeout of a command, the wait for a boot or a join, and the polling interval.
+# Timeout of a command.
 _COMMAND_SECONDS = 150.0
+# How long to wait for a boot or a join.
 _WAIT_SECONDS = 90.0
+# The polling interval.
 _POLL_SECONDS = 0.5
 _INSTALL = """
 cat >/etc/systemd/system/proxy.service <<END

@@ -28,8 +28,9 @@ REPORTED = "reported"
 HARMLESS = "harmless"
 FAILED = "FAILED"
 _CONNECTIONS = 50
-# Timeouts in seconds: for the cluster to become healthy, and for cloudvip's daemons to restore a removed setting.
+# Seconds to wait for the cluster to become healthy.
 _WITHIN = 120.0
+# Seconds to wait for cloudvip's daemons to restore a removed setting.
 _NOTICED = 1.0
 _POLL = 0.25
 

@@ -18,6 +18,7 @@ from cloudvip.base.netdev import Ip, Netdev, NetdevError
 
 # Seconds to wait for the carrier and a network manager, and then again until the kernel accepts all commands.
 _SECONDS = 15.0
+# Seconds between polls.
 _PAUSE = 0.2
 # The protocols of configured routes, besides numbers. Router advertisements and routing daemons restore their own.
 _CONFIGURED = ("boot", "dhcp", "kernel", "static")

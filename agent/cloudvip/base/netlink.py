@@ -25,8 +25,9 @@ WITH_POLICIES: Mapping[int, int] = {**_GROUPS, NETLINK_XFRM: 0x8}
 FOREIGN, OTHER, INTERFACE = range(3)
 # The least seconds between two reads, so that a stream of events is read in batches. The first event is read at once.
 _PAUSE = 0.02
-# SO_RCVBUFFORCE, and its bytes. The default buffer overflows with a hundred events of links.
+# The socket option SO_RCVBUFFORCE.
 _SET_BUFFER = 33
+# Size of the receive buffer in bytes. The default overflows with a hundred link events.
 _BUFFER = 4 << 20
 _ATTRIBUTE = struct.Struct("=HH")
 

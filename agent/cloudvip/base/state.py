@@ -22,9 +22,11 @@ FAILURES = "checks-"
 LOSSES = "losses-"
 # State file with the time at which this node last fenced another node.
 HAS_FENCED = "has-fenced"
-# Prefixes of a group's state files: the audit's findings, the claim statistics, the marker of an unfinished apply().
+# Prefix of the state file with the findings of a group's last audit.
 AUDITED = "audit-"
+# Prefix of the state file with a group's claim statistics.
 CLAIMS = "claims-"
+# Prefix of the state file that marks a group's unfinished apply().
 APPLY_LATER = "due-"
 # Key in the audit's file: LocalNode.membership() at the last audit that the cloud has answered.
 MEMBERSHIP = "membership"

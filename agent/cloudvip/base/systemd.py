@@ -147,8 +147,8 @@ class Unit:
         if "ActiveState" not in values:
             raise process.ProcessError(f"systemctl does not show the state of {self.name}")
         restarts, active_since, changed_at = (int(values.get(name) or 0) for name in numbers)
-        # Between the stop and the start of a restart, only the queued job shows that the unit is not down.
         state = values["ActiveState"]
+        # Between the stop and the start of a restart, only the queued job shows that the unit is not down.
         has_job = values.get("Job", "") not in ("", "0")
         has_exited = values.get("SubState", "").startswith("auto-restart")
         timeout = re.findall(r"([0-9.]+)(s|min|h)\b", values.get("TimeoutStartUSec", ""))

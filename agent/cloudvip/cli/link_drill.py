@@ -26,8 +26,9 @@ _NAME = "link-drill"
 _REFUSED = 4
 # Seconds until the link goes down, in which the caller gets its answer over that link.
 _DELAY = 5
-# Seconds: the timeout for arming the unit, and the polling interval.
+# Timeout for arming the unit, in seconds.
 _ARMING = 20.0
+# Seconds between polls.
 _PAUSE = 0.1
 # A disk that is cut off may fail for good. If it is the boot volume, the restoration cannot even start.
 _STORAGE = {3260: "iSCSI", 4420: "NVMe over TCP", 10809: "NBD"}

@@ -21,8 +21,9 @@ from cloudvip.policy.fitness import fitness_of, probe
 
 # Seconds to wait for a temporary objection to clear. A standby needs a few to sync the connections of a new holder.
 _WAIT_SECONDS = 20.0
-# Seconds between two polls for answers, and until a node that publishes nothing counts as down.
+# Seconds between polls for the nodes' answers.
 _PAUSE = 0.2
+# Seconds until a node that publishes nothing counts as down.
 _SILENCE = 8.0
 _SILENT = Fitness((UNFIT,), "it does not answer (start it; if it is up, run cloudvip doctor there)", temporary=False)
 _SLOW = Fitness((UNFIT,), "it has not finished examining itself (see cloudvip doctor there)", temporary=False)

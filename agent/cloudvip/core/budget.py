@@ -18,8 +18,9 @@ HOUR = 3600
 WINDOW = HOUR + 60
 # Moves stored per group. Expired ones are kept but not sent, or a peer's rounded age would bring them back as recent.
 _KEPT = 10
-# Seconds: the interval at which the moves' ages are saved to disk, and the precision of the ages sent to the peers.
+# Seconds between two saves of the moves' ages to disk.
 _SAVE_INTERVAL = 300
+# Precision of the ages that are sent to the peers, in seconds.
 _PRECISION = 60
 _FILE = "moves"
 

@@ -30,9 +30,11 @@ _DESTINATION = 1
 _OUTGOING = 4
 _METRIC = 6
 _TABLE = 15
-# The main table, and the protocols kernel, boot, static, ra and dhcp.
+# The main routing table.
 _MAIN = 254
+# The route protocol `kernel`.
 _KERNEL = 2
+# The route protocols kernel, boot, static, ra and dhcp.
 _STATIC = (2, 3, 4, 9, 16)
 # The kinds of links that come and go with containers and guests. Any other link may be the uplink of a VIP's bridge.
 _GUEST_KINDS = (b"veth", b"netkit", b"tun", b"bridge", b"dummy", b"macvlan", b"macvtap")

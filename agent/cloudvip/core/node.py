@@ -23,8 +23,9 @@ from cloudvip.core.withheld import Withheld
 if TYPE_CHECKING:
     from cloudvip.clouds.driver import Driver
 
-# Seconds: the timeout of a probe for other holders, and how long new VIPs are announced to the neighbours.
+# Timeout of a probe for other holders.
 PROBE_SECONDS = 10.0
+# How long new VIPs are announced to the neighbours.
 ANNOUNCE_SECONDS = 5.0
 
 

@@ -16,9 +16,11 @@ from cloudvip.base.clock import Clock
 from cloudvip.base.state import State
 
 ACTIVE_CHECK_FILE = "/etc/cloudvip/check-{}.json"
-# Prefixes of a unit's state files: the candidate check, the candidate's result, and the active check's recent results.
+# Prefix of the state file with a unit's candidate check.
 CANDIDATE = "candidate-"
+# Prefix of the state file with the candidate check's result.
 RESULT = "candidate-result-"
+# Prefix of the state file with the recent results of a unit's active check.
 HEALTH = "health-"
 # Seconds between two runs of a service's health check while the service is starting.
 CHECK_PAUSE = 0.5

@@ -15,15 +15,19 @@ from cloudvip.base.systemd import RUNNING, Systemctl, Unit, UnitStatus
 from cloudvip.core.evidence import OF_SERVICE, latest_evidence, record_evidence
 from cloudvip.core.service_check import check_start_period
 
-# Seconds: the least start period, the uptime that proves a start, and the uptime after which an exit is a single crash.
+# The shortest start period, in seconds.
 START_PERIOD = 60
+# Seconds of uptime that prove a start.
 PROVEN_UPTIME = 10
+# Seconds of uptime after which an exit counts as a single crash.
 STABLE_UPTIME = 50
-# Seconds after which the cluster cuts a `RestartSec` short, and gives up a start that has no timeout of its own.
+# Seconds after which the cluster cuts a unit's `RestartSec` short.
 _RESTART_DELAY = 6
+# Seconds after which the cluster gives up a start that has no timeout of its own.
 _LONGEST_START = 3600
-# Seconds: the timeout of a systemctl call, and the polling interval.
+# Timeout of a systemctl call, in seconds.
 _TIMEOUT = 10.0
+# Seconds between polls.
 _PAUSE = 0.25
 _FILE = "exits-{}.service"
 

@@ -14,9 +14,11 @@ from cloudvip.core.release import remove_addresses
 from cloudvip.engines.engine import Engine
 from cloudvip.engines.steering import MoveError, Steering
 
-# Seconds: the polling interval, the timeout of a cloud query, and the timeout of a move while the engine is idle.
+# Seconds between polls.
 _PAUSE = 0.2
+# Timeout of a cloud query, in seconds.
 _CLOUD_TIMEOUT = 10.0
+# Timeout of a move while the engine is idle, in seconds.
 _IDLE_TIMEOUT = 60.0
 # Seconds for which packets may still arrive here after the cloud reports the new holder.
 _SETTLE = 3.0

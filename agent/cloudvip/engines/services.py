@@ -22,8 +22,9 @@ from cloudvip.core.succession import successors, unknown_successors
 # Seconds: the timeout of a systemctl call, and the polling interval while a unit is starting or stopping.
 _TIMEOUT = 10.0
 _PAUSE = 0.2
-# Seconds before a start or stop that did not complete is retried, and at least between two checks of a service.
+# Seconds before an incomplete start or stop is retried.
 _RETRY = 5.0
+# Minimum seconds between two checks of a service.
 _CHECK_INTERVAL = 2.0
 
 

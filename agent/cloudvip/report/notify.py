@@ -24,17 +24,19 @@ from cloudvip.core.events import TEST
 from cloudvip.report.history import SPOOL, sentence
 
 RUN_DIRECTORY = "/run/cloudvip-notify"
-# Prefixes of the files in RUN_DIRECTORY with the result of a hook's last message, and of its last test message.
+# Prefix of the file in RUN_DIRECTORY with the result of a hook's last message.
 LAST = "last-"
+# Prefix of the file with the result of a hook's last test message.
 TESTED = "tested-"
 _URL = re.compile(r"(https?://([^/?]*))(.*)", re.IGNORECASE | re.DOTALL)
 # Shorter parts of a URL or command are not masked: they are unlikely to be secrets, and may be ordinary words.
 _SHORTEST_SECRET = 6
 _TIMEOUT = 10.0
 _COMMAND_TIMEOUT = 30.0
-# Shortest and longest retry back-off for a failing hook, and (_GIVE_UP) the time until an event is dropped, in seconds.
+# The range of the back-off for a failing hook, in seconds.
 _MIN_BACKOFF = 2.0
 _MAX_BACKOFF = 60.0
+# Seconds until an event is dropped.
 _GIVE_UP = 900.0
 # Seconds between two polls of the spool while a retry is pending.
 _PAUSE = 1.0

@@ -348,8 +348,9 @@ def _journal(lines: Sequence[JournalLine], more: int, number: int, colours: dict
 
 # Number of distinct node colours. With more nodes, the colours repeat.
 _COLOURS = 6
-# In percent of the timeline's width: the narrowest outage bar that gets a label, and the minimum distance of two dots.
+# The narrowest outage bar that gets a label, in percent of the timeline's width.
 _MIN_LABEL_WIDTH = 14.0
+# The minimum distance of two dots, in percent of the timeline's width.
 _MIN_DOT_DISTANCE = 2.0
 
 _STYLE = """

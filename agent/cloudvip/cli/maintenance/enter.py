@@ -16,8 +16,9 @@ from cloudvip.engines.peers import peers
 from cloudvip.engines.steering import MoveError, Steering
 from cloudvip.policy.disk_users import disk_warnings
 
-# Seconds: the poll interval, and how long the hand-over may go without progress.
+# Seconds between polls.
 _PAUSE = 0.5
+# Seconds for which the hand-over may go without progress.
 _STALLED = 60.0
 
 

@@ -19,8 +19,9 @@ from cloudvip.policy.fitness import without_link
 from cloudvip.report.doctor import doctor
 from cloudvip.report.verdict import ENGINE, NodeVerdict
 
-# Seconds: how long to wait for temporary failures, such as Pacemaker's record of a failed start, and the poll interval.
+# How long to wait for temporary failures to end, such as Pacemaker's record of a failed start.
 _WAIT_SECONDS = 75.0
+# Seconds between polls.
 _PAUSE = 1.0
 _BY_HAND = "taken out of service by hand"
 _LAST_RESORT = "As a last resort, stop the engine and run: cloudvip claim GROUP"

@@ -16,12 +16,13 @@ from cloudvip.base.transport import Endpoint
 
 _TIMEOUT = 2.0
 _ROLES = "iam/security-credentials/"
-# Names of the state files that store the credentials, and the time of their last fetch.
+# The state file that stores the credentials.
 _FILE = "token"
+# The state file that stores the time of their last fetch.
 _FETCHED = "token-fetched"
-# Seconds: the refresh interval, and the minimum lifetime. AWS guarantees new credentials only five minutes before the
-# old ones expire.
+# Seconds between refreshes. AWS guarantees new credentials only five minutes before the old ones expire.
 _REFRESH_INTERVAL = 100.0
+# The minimum lifetime of credentials, in seconds.
 _SHORTEST_LIFE = 300.0
 
 

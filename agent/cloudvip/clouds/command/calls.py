@@ -16,12 +16,14 @@ from cloudvip.clouds.command.script import CLAIM, GONE, LOCATE
 _FILE = "script-calls"
 # The assumed number of API requests of a call. Hetzner's CLI makes four for a claim, and polls once more.
 _REQUESTS = {CLAIM: 5, LOCATE: 1}
-# Seconds: the range of the back-off, and the age at which failures expire.
+# The range of the back-off, in seconds.
 _SHORTEST_PAUSE = 1.0
 _LONGEST_PAUSE = 10.0
+# The age in seconds at which failures expire.
 _EXPIRY = 120.0
-# Seconds after which failures are an outage, and the longest back-off in one. It ends before the next audit.
+# Seconds after which failures count as an outage.
 _OUTAGE = 150.0
+# The longest back-off during an outage, in seconds. It ends before the next audit.
 _OUTAGE_PAUSE = 40.0
 # The part of the bucket that is kept for the engine's lookups, because they decide whether to claim.
 RESERVE = 0.1

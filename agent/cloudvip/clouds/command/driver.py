@@ -18,12 +18,13 @@ from cloudvip.clouds.driver import AssignResult, Driver, Location, NodeView
 
 # The lock that serialises the claims of all groups: many providers lock a server while one of its addresses changes.
 CLAIM_LOCK = "script-claim."
-# The fill levels of the rate limit's bucket below which reports, and then all callers, reuse recent answers.
+# The fill level of the rate limit's bucket below which reports reuse recent answers.
 _REPORT_LEVEL = 0.5
+# The fill level below which all callers reuse recent answers.
 _DECISION_LEVEL = 0.25
 # Seconds for which a report may reuse an answer that contradicts this node's claims, as during a move.
 _UNSETTLED_AGE = 3.0
-# Seconds between the confirmations of a claim: the first pause, which doubles, and the longest.
+# Seconds between the confirmations of a claim. The pause doubles, up to _LONGEST_PAUSE.
 _FIRST_PAUSE = 0.5
 _LONGEST_PAUSE = 4.0
 

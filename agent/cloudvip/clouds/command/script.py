@@ -30,8 +30,9 @@ _RECREATE = "create the address at the provider and check its name and id, or se
 # The exit status of a claim that must not be retried: EX_CONFIG of sysexits.h.
 _FINAL = 78
 _PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
-# How much of the end of the script's output is kept, in bytes, and how much of that a message shows, in characters.
+# How many bytes are kept of the end of the script's output.
 _KEPT = 65536
+# How many characters of the kept output a message shows.
 _SHOWN = 300
 # Shorter values, such as "1", are switches. Masking them would garble every message.
 _SHORTEST_SECRET = 4

@@ -24,8 +24,9 @@ _REPEAT_OFFSETS = (0.1, 1.0, *range(3, 77, 2))
 _TICK = 0.1
 # Stop announcing after a stall of this many seconds, because another node may have taken over.
 _STALL = 1.0
-# Seconds to listen for ARP replies, and for another node's announcements, which repeat every two seconds.
+# How long to listen for ARP replies.
 _REPLY_SECONDS = 0.5
+# How long to listen for another node's announcements, which repeat every two seconds.
 _ANNOUNCEMENT_SECONDS = 2.5
 
 

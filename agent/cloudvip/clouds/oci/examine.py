@@ -199,10 +199,10 @@ def _ocid_vnic_setting(path: Path) -> str:
 
 def _token(client: OciClient, node: NodeView) -> Iterator[Finding]:
     """Check that the token can be renewed. If no valid token is left, mark all VIPs in `node.locations` as UNKNOWN."""
-    # Always renew: a token that was issued before the instance joined its dynamic group is denied until it expires.
     problem = ""
     remedy = ""
     temporary = False
+    # Always renew: a token that was issued before the instance joined its dynamic group is denied until it expires.
     try:
         refresh_token(client, node.vips, node.at_most(_TOKEN_SECONDS))
     except CloudError as error:

@@ -28,17 +28,18 @@ from cloudvip.core.router.watch import repair
 REPORT = "router-sync"
 # The lock that the synchronization service holds while it runs.
 RUNNING = "router-sync."
-# Seconds: the interval between rounds, and the time without a heartbeat after which a peer no longer counts as holder.
+# Seconds between rounds.
 ROUND = 2.0
+# Seconds without a heartbeat after which a peer no longer counts as holder.
 SILENCE = 5.0
 # Seconds for which conntrackd's counts are reused while they agree with the holder's. Each query starts a process.
 _CALM_INTERVAL = 20.0
 # Seconds after a claim at which the new holder commits the cached connections. The old holder accepts connections until
 # traffic switches over, which may be after the cloud's API has responded.
 _COMMITS = (0.0, 1.0, 2.0, 3.0)
-# Seconds: how long a standby's connection count may differ from the holder's before it requests a full resync, and the
-# interval between such requests.
+# Seconds for which a standby's connection count may differ from the holder's before it requests a full resync.
 _RESYNC_DELAY = 6.0
+# Seconds between requests for a full resync.
 _RESYNC_INTERVAL = 30.0
 # Maximum interval at which the holder resends all connections, in seconds.
 _REFRESH = 3600

@@ -21,8 +21,9 @@ from cloudvip.core.router.settings import routing_of
 
 # Seconds: the minimum interval between repairs. Netlink events come in bursts.
 _PAUSE = 0.5
-# Seconds between two looks at what causes no event, and between two repairs if nothing seems to have changed.
+# Seconds between polls for the changes that cause no event.
 _POLL = 5.0
+# Seconds between repairs if nothing seems to have changed.
 _SAFETY_NET = 120.0
 _ERRORS = (ConfigError, NetdevError, process.ProcessError, OSError)
 

@@ -10,8 +10,9 @@ from cloudvip.engines.external.query import query_elector
 
 UNTESTED_PROMOTION = untested("elector", "a promotion by the elector is untested", "check it with its own tools")
 _REMEDY = "see patronictl list, and Patroni's log"
-# Patroni's defaults for `ttl` in seconds, and for `maximum_lag_on_failover` in bytes.
+# Patroni's default for `ttl`, in seconds.
 _TTL = 30
+# Patroni's default for `maximum_lag_on_failover`, in bytes.
 _MAXIMUM_LAG = 1048576
 
 

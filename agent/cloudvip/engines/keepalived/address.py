@@ -18,8 +18,9 @@ from cloudvip.engines.keepalived.fault import FAULT, NEUTRAL
 
 # Prefix of the track files, which keepalived.conf also refers to.
 _TRACKED = "address-"
-# Seconds between two rounds if no netlink event arrives: while there is a problem, and otherwise.
+# Seconds between rounds while there is a problem and no netlink event arrives.
 _PAUSE = 1.0
+# Seconds between rounds while there is neither a problem nor an event.
 _LONG_PAUSE = 30.0
 # Consecutive rounds in which no node answers for a group before this node may leave FAULT and serve it. A healthy
 # backup takes over sooner.

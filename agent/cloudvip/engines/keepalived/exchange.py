@@ -31,14 +31,15 @@ _REQUEST = b"\x30\x00cloudvip?"
 _REPLY = b"\x30\x00cloudvip!"
 # The consumer's answer to a request, before the groups that it has claimed. It needs no health service.
 _ALIVE = b"\x30\x00cloudvip."
-# Prefix of the track file whose number keepalived adds to an instance's priority, and the weight that makes this node
-# the last choice. The playbook assigns priorities from 40 to 240.
+# Prefix of the track file whose number keepalived adds to an instance's priority.
 _WEIGHT = "unhealthy-"
+# The weight that makes this node the last choice. The playbook assigns priorities from 40 to 240.
 _LAST_CHOICE = -201
 # Seconds to wait for the peers' replies.
 _REPLY_TIMEOUT = 2.0
-# The same while a VIP waits for the result, and while a whole group does. A peer that is later counts as silent.
+# Seconds to wait for the replies while a VIP waits for the result. A peer that is later counts as silent.
 _QUICK_TIMEOUT = 0.7
+# Seconds to wait for the replies while a whole group waits for the result.
 _URGENT_TIMEOUT = 0.3
 # Seconds after which a request that a VIP waits for is repeated.
 _REPEAT = 0.1

@@ -6,8 +6,9 @@ from typing import Optional
 
 from cloudvip.core.mover import Mover
 
-# Prefix of the track file whose number keepalived adds to an instance's priority. The weight FAULT forces that state.
+# Prefix of the track file whose number keepalived adds to an instance's priority.
 _WEIGHT = "weight-"
+# The weight that forces an instance into the state FAULT.
 FAULT = -254
 NEUTRAL = 0
 # The owners: the consumer's worker, whose requests end when the consumer restarts, and a planned move.

@@ -8,8 +8,9 @@ from typing import Iterable
 
 # By address family: the protocol and an echo request. The kernel fills in the checksum only for ICMPv6.
 _ECHO = {socket.AF_INET: (1, b"\x08\0\xf7\xff\0\0\0\0"), socket.AF_INET6: (58, b"\x80\0\0\0\0\0\0\0")}
-# The requests for each address, since one may get lost, and the seconds between them.
+# How many requests are sent to each address, since one may get lost.
 _REQUESTS = 3
+# Seconds between the requests.
 _PAUSE = 0.1
 
 

@@ -25,21 +25,24 @@ _HEALTH = "cloudvip-health"
 _REQUEST = "cloudvip-examine"
 # Prefix of the attribute that makes a node the last choice for a group, through a location constraint.
 _UNHEALTHY = "cloudvip-unhealthy-"
-# Seconds: the interval at which the health attribute is renewed, and the age at which a peer's attribute is stale.
-# Pacemaker drops the attributes of a node that leaves, but keeps them if only the health service has stopped.
+# Seconds between renewals of the health attribute.
 _RENEW_INTERVAL = 20.0
+# The age in seconds at which a peer's attribute is stale. Pacemaker drops the attributes of a node that leaves, but
+# keeps them if only the health service has stopped.
 _MAX_AGE = 45.0
 # The state file with each peer's latest timestamp, and the monotonic time at which this node first saw it. Only a
 # change of the timestamp counts, because the clocks may differ.
 _STAMPS = "health-stamps"
-# Seconds for one of Pacemaker's commands, and the same while a VIP waits for it.
+# Timeout of one of Pacemaker's commands, in seconds.
 _TIMEOUT = 5.0
+# Timeout of such a command while a VIP waits for it.
 _QUICK_TIMEOUT = 1.0
 # Stands for the timestamp in a calm cluster, because every node logs each new value of an attribute. Such a value does
 # not expire. Instead, systemd restarts a health service that hangs, and calls withdraw() whenever the service ends.
 _NO_EXPIRY = 0
-# Seconds between two queries of the peers' health, and the same in a calm cluster. Each query starts a process.
+# Seconds between queries of the peers' health.
 _INTERVAL = 4.0
+# Seconds between those queries in a calm cluster. Each query starts a process.
 _CALM_INTERVAL = 10.0
 # Seconds after a request, or a change of this node's health, until the cluster counts as calm again.
 _SETTLING = 30.0

@@ -36,15 +36,17 @@ _CODES = {
 
 # Seconds of Pacemaker's operation timeout that are reserved for cleaning up and reporting the result.
 _MARGIN = 4.0
-# Seconds: the age of the last audit that the monitor of depth 10 never reaches, and that monitor's timeout.
+# An age of the last audit, in seconds, that is never reached while the monitor of depth 10 runs.
 _AUDIT_OVERDUE = 80.0
+# Timeout of the monitor of depth 10.
 _AUDIT_SECONDS = 30.0
 # The timeout of the audit after a change of the membership. The health checks and a stop wait for it.
 _REJOIN_AUDIT_SECONDS = 3.0
 _COROSYNC = "/etc/corosync/corosync.conf"
 _COROSYNC_STATE = "/var/lib/corosync"
-# The prefixes of the state files with the group of each probed resource, and of the IDs that the playbook gives.
+# Prefix of the state file that stores the group of a probed resource.
 _PROBED = "resource-"
+# Prefix of the resource IDs that the playbook assigns.
 _OWN_PREFIX = "cloudvip-"
 
 

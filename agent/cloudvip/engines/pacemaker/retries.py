@@ -13,10 +13,11 @@ from cloudvip.base import process
 from cloudvip.base.clock import Clock
 from cloudvip.engines.pacemaker import crm_mon
 
-# Seconds between two queries, and until a node may retry a VIP group or a service. The last one paces the moves of a
-# service that is broken on all nodes.
+# Seconds between queries of the cluster's status.
 _INTERVAL = 4.0
+# Seconds until a node may retry a VIP group.
 _VIP_DELAY = 3.0
+# Seconds until a node may retry a service. This paces the moves of a service that is broken on all nodes.
 _SERVICE_DELAY = 36.0
 
 

@@ -15,9 +15,11 @@ from cloudvip.engines.steering import MoveError
 from cloudvip.engines.withdrawal import UNIT_SECONDS, PendingHandover, Withdrawal
 
 _UNIT = "pacemaker.service"
-# Seconds: the timeout of one command, the timeout for the node to join its cluster, and the polling interval.
+# Timeout of one command.
 _SECONDS = 10.0
+# Seconds to wait for the node to join its cluster.
 _JOINING = 120.0
+# Seconds between polls.
 _PAUSE = 0.5
 # Seconds for which a node that has joined waits for quorum. That is short, because the wait blocks `--force`.
 _QUORUM_SECONDS = 15.0
