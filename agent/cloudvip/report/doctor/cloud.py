@@ -9,7 +9,7 @@ import contextlib
 import hashlib
 import json
 import sys
-from typing import Iterator, List
+from typing import Iterator, List, Optional
 
 from cloudvip.base.clock import Deadline
 from cloudvip.base.errors import CloudError
@@ -17,6 +17,7 @@ from cloudvip.base.findings import MISSING, PLAYBOOK, Finding, Level, defect, fa
 from cloudvip.base.model import Presence
 from cloudvip.base.netdev import LOOPBACK, places
 from cloudvip.clouds.devices import FILE, ON, DevicePower
+from cloudvip.clouds.driver import Location
 from cloudvip.clouds.fencing import ANSWER_SECONDS
 from cloudvip.engines.engine import NO_RESOURCE
 from cloudvip.report.doctor import source_check
@@ -107,41 +108,62 @@ def _with_unknown_holders(node: ExaminedNode, findings: List[Finding]) -> List[F
 
 
 def _holders(node: ExaminedNode) -> Iterator[Finding]:
+    """Compare the holder of each VIP according to the cloud with this node's claims."""
     locations = node.locations = node.locations or node.driver.holders(node.vips, node.at_most(_HOLDERS_SECONDS))
     for name, group in node.config.groups.items():
         claim = node.mover.state.held(name)
         claimed = {vip.address for vip in claim.assigned()} if claim else set()
+        pending = set(claim.pending) - claimed if claim else set()
         for vip in group.vips:
             holder = locations[vip.address]
             subject = _HOLDER + vip.address
-            mine = vip.address in claimed
-            if holder.presence is Presence.UNKNOWN:
-                text = f"cannot be read, so any other node or instance may have it: {holder.detail}"
-                yield warning(subject, text, "see the findings above")
-            elif holder.detail:
-                yield Finding(Level.WARNING, subject, holder.detail, holder.remedy or _RECREATE, kind=MISSING)
-            elif holder.rival:
-                # A foreign device answers for the address. If no node has the VIP yet, a claim would create an address
-                # conflict, so that is a failure.
-                finding = warning if mine or holder.owner in node.config.nodes else failure
-                of_node = f"if it lasts, on that node and not here: cloudvip release {name}" if mine else _WHERE
-                yield finding(subject, holder.rival, of_node if holder.contested else _OTHER_ADDRESS)
-            elif claim and not mine and vip.address in claim.pending:
-                # claims.py reports it.
-                continue
-            elif mine is (holder.presence is Presence.HERE):
-                here = "this node" if mine else node.config.node_name(holder.owner)
-                yield ok(subject, here)
-            elif mine:
-                text = f"{node.config.node_name(holder.owner)}, although this node has claimed it"
-                finding = warning if holder.maybe_stale else defect
-                remedy = f"run: cloudvip release {name}" if _is_elsewhere(node, name) else _WHERE
-                yield finding(subject, text, f"wait a minute; if it lasts, {remedy}")
-            elif node.mover.lingering.get(name):
-                yield ok(subject, "this node, where it lingers until another one has claimed it")
-            else:
-                text = "this node, which has not claimed it and does not serve it"
-                yield warning(subject, text, "playbooks/status.yml says whether it is pending on the holder, and why")
+            is_claimed = vip.address in claimed
+            problem = _location_problem(node, name, subject, holder, is_claimed)
+            if problem:
+                yield problem
+            # claims.py reports the pending VIPs.
+            elif vip.address not in pending:
+                yield _compare_with_claim(node, name, subject, holder, is_claimed)
+
+
+def _location_problem(
+    node: ExaminedNode, group: str, subject: str, holder: Location, is_claimed: bool
+) -> Optional[Finding]:
+    """Return a finding if a VIP's holder is unknown, its object in the cloud is amiss, or it has a rival."""
+    if holder.presence is Presence.UNKNOWN:
+        text = f"cannot be read, so any other node or instance may have it: {holder.detail}"
+        return warning(subject, text, "see the findings above")
+    if holder.detail:
+        return Finding(Level.WARNING, subject, holder.detail, holder.remedy or _RECREATE, kind=MISSING)
+    if not holder.rival:
+        return None
+    if not holder.contested:
+        remedy = _OTHER_ADDRESS
+    elif is_claimed:
+        remedy = f"if it lasts, on that node and not here: cloudvip release {group}"
+    else:
+        remedy = _WHERE
+    if is_claimed or holder.owner in node.config.nodes:
+        return warning(subject, holder.rival, remedy)
+    # A foreign device answers for the address, and no node has the VIP yet. A claim would create an address conflict.
+    return failure(subject, holder.rival, remedy)
+
+
+def _compare_with_claim(node: ExaminedNode, group: str, subject: str, holder: Location, is_claimed: bool) -> Finding:
+    """Return whether a VIP's known holder agrees with this node's claim, as a finding."""
+    if holder.presence is Presence.HERE:
+        if is_claimed:
+            return ok(subject, "this node")
+        if node.mover.lingering.get(group):
+            return ok(subject, "this node, where it lingers until another one has claimed it")
+        text = "this node, which has not claimed it and does not serve it"
+        return warning(subject, text, "playbooks/status.yml says whether it is pending on the holder, and why")
+    owner = node.config.node_name(holder.owner)
+    if not is_claimed:
+        return ok(subject, owner)
+    finding = warning if holder.maybe_stale else defect
+    remedy = f"run: cloudvip release {group}" if _is_elsewhere(node, group) else _WHERE
+    return finding(subject, f"{owner}, although this node has claimed it", f"wait a minute; if it lasts, {remedy}")
 
 
 def _cached(node: ExaminedNode) -> List[Finding]:

@@ -82,23 +82,36 @@ def cut_off(node: ExaminedNode, names: Sequence[str], text: str, advice: str) ->
 
 
 def _flows(places: Sequence[ServedNetwork], routing: Routing, partners: Partners) -> Iterator[_Flow]:
+    """Yield the traffic that the router has to forward from and to each of the networks that it serves."""
     subnets = {place.interface: str(place.network) for place in reversed(places)}
     networks = {each.known_as: each for each in routing.networks}
-    for place in (each for each in places if each.interface in partners):
+    for place in places:
+        if place.interface not in partners:
+            continue
         network = networks.get(str(place.network)) if place.via else None
         # A NAT gateway with one interface sends its clients' packets wherever its routes lead.
         beyond = {other: subnets[other] for other in partners[place.interface] if other in subnets} or {"": ANYWHERE}
         for direction in ("outbound", "inbound"):
-            for other, subnet in beyond.items():
-                if other or direction == "outbound":
-                    yield _flow(place, network, direction, other, None, subnet)
-            # Each entry is tried with one of the subnets, unless it names its peers.
-            other, subnet = next(iter(beyond.items()))
-            for permit in getattr(network, direction, None) or ():
-                is_for_all = permit.peer == ANYWHERE
-                yield _flow(
-                    place, network, direction, other * is_for_all, permit, subnet if is_for_all else permit.peer
-                )
+            yield from _flows_in_direction(place, network, direction, beyond)
+
+
+def _flows_in_direction(
+    place: ServedNetwork, network: Optional[RoutedNetwork], direction: str, beyond: Dict[str, str]
+) -> Iterator[_Flow]:
+    """Yield one flow for each subnet beyond the router, and one for each of the network's permits.
+
+    beyond: the subnet behind each interface to which `place` is routed. An empty name stands for any interface.
+    """
+    for other, subnet in beyond.items():
+        if other or direction == "outbound":
+            yield _flow(place, network, direction, other, None, subnet)
+    # Each permit is tried with one of the subnets, unless it names its peers.
+    other, subnet = next(iter(beyond.items()))
+    for permit in getattr(network, direction, None) or ():
+        if permit.peer == ANYWHERE:
+            yield _flow(place, network, direction, other, permit, subnet)
+        else:
+            yield _flow(place, network, direction, "", permit, permit.peer)
 
 
 def _flow(

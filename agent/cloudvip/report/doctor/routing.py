@@ -2,12 +2,14 @@
 """Check the interfaces' addresses and policy routing, and that replies from a VIP leave through its interface."""
 
 import json
-from typing import Iterator
+from typing import Iterator, List, Sequence
 
-from cloudvip.base.findings import PLAYBOOK, Finding, defect, failure, ok, warning
+from cloudvip.base.findings import PLAYBOOK, Finding, Level, defect, failure, ok, warning
 from cloudvip.base.interfaces import (
     PRIORITY,
     InterfaceConfigurator,
+    KernelState,
+    VipInterface,
     differences,
     reply_table_differences,
     vip_interfaces,
@@ -31,34 +33,50 @@ def examine(node: ExaminedNode) -> Iterator[Finding]:
     desired = [interface for interface in vip_interfaces(node.config.file) if gone.isdisjoint(interface.vips)]
     configured = [interface for interface in desired if interface.mtu or interface.vips]
     mtus = Mtus(node.config.file, node.mover.state)
-    subject = "own interfaces" if any(interface.mtu for interface in configured) else "answers of the VIPs"
-    try:
-        current = InterfaceConfigurator(node.mover.clock).read(desired) if configured or mtus.wanted else None
-        if current and gone:
-            current = without_leftovers(desired, current)
-        wrong = differences(desired, current) if current else []
-        harmful = set(wrong).intersection(differences(desired, without_leftovers(desired, current)) if current else ())
-    except NetdevError as error:
-        yield probe_failure(subject, error)
-        return
-    for text in wrong:
-        # Temporary, because a systemd timer also runs `cloudvip interfaces apply`.
-        yield failure(subject, text, _APPLY, temporary=True) if text in harmful else warning(subject, text, _APPLY)
-    for text in mtus.differences(current) if current else ():
-        yield defect("MTU", text, f"{_APPLY}; if it changes again, set the same MTU in the node's network manager")
-    # Only a warning: the node may have no such client, and a move would not be faster than the timer's repair.
-    for text in reply_table_differences(desired, current) if current and not gone else ():
-        yield warning(subject, text, f"{_APPLY}; if that does not help, journalctl -u cloudvip-interfaces says why")
-    if harmful:
-        return
+    owns_interfaces = any(interface.mtu for interface in configured)
+    subject = "own interfaces" if owns_interfaces else "answers of the VIPs"
+    if configured or mtus.wanted:
+        try:
+            current = InterfaceConfigurator(node.mover.clock).read(desired)
+            if gone:
+                current = without_leftovers(desired, current)
+            drift = _drift(subject, desired, current)
+        except NetdevError as error:
+            yield probe_failure(subject, error)
+            return
+        yield from drift
+        yield from _mtu_drift(mtus, current)
+        if not gone:
+            yield from _reply_table_drift(subject, desired, current)
+        if any(finding.level is Level.FAILURE for finding in drift):
+            return
     misrouted = list(_misrouted(node))
     yield from misrouted
     if configured and not misrouted:
         tables = ", ".join(str(interface.table) for interface in configured)
-        have = (
-            "have their addresses, rules and tables" if subject == "own interfaces" else "have their rules and tables"
-        )
-        yield ok(subject, f"{have} ({tables})")
+        parts = "addresses, rules and tables" if owns_interfaces else "rules and tables"
+        yield ok(subject, f"have their {parts} ({tables})")
+
+
+def _drift(subject: str, desired: Sequence[VipInterface], current: KernelState) -> List[Finding]:
+    """Return a failure for each difference from the desired interfaces, but only a warning for a leftover."""
+    harmful = set(differences(desired, without_leftovers(desired, current)))
+    return [
+        # Temporary, because a systemd timer also runs `cloudvip interfaces apply`.
+        failure(subject, text, _APPLY, temporary=True) if text in harmful else warning(subject, text, _APPLY)
+        for text in differences(desired, current)
+    ]
+
+
+def _mtu_drift(mtus: Mtus, current: KernelState) -> Iterator[Finding]:
+    for text in mtus.differences(current):
+        yield defect("MTU", text, f"{_APPLY}; if it changes again, set the same MTU in the node's network manager")
+
+
+def _reply_table_drift(subject: str, desired: Sequence[VipInterface], current: KernelState) -> Iterator[Finding]:
+    # Only a warning: the node may have no such client, and a move would not be faster than the timer's repair.
+    for text in reply_table_differences(desired, current):
+        yield warning(subject, text, f"{_APPLY}; if that does not help, journalctl -u cloudvip-interfaces says why")
 
 
 def _misrouted(node: ExaminedNode) -> Iterator[Finding]:

@@ -9,7 +9,7 @@ from cloudvip.base.config import Config
 from cloudvip.base.findings import DEFECT, FAILED_BEFORE, Finding, Level, defect, failure, ok, untested, warning
 from cloudvip.base.systemd import RUNNING
 from cloudvip.core.checks import TIMED_OUT
-from cloudvip.core.evidence import OF_SERVICE, TO_CLEAR
+from cloudvip.core.evidence import OF_SERVICE, TO_CLEAR, Evidence
 from cloudvip.core.mover import Mover
 from cloudvip.core.service_test import INCONCLUSIVE, TEST_SECONDS, ServiceTest, run_tests
 from cloudvip.core.service_watch import PROVEN_UPTIME, is_unproved
@@ -145,29 +145,28 @@ def _obstacle(placed: _Placed, text: str, remedy: str) -> Finding:
 def _on_standby(
     node: ExaminedNode, placed: _Placed, unit: Optional[UnitFile], changed: List[str], failed_test: str
 ) -> Finding:
+    """Return the strongest evidence for or against the start of a service that does not run on this node.
+
+    unit: None for a resource agent. changed: what has changed since the service last started here.
+    failed_test: the problem that the service's test has reported, if any.
+    """
     service = placed.service
     name = service.unit
-    subject = "service " + service.unit
-    evidence = node.mover.evidence(OF_SERVICE + service.unit)
+    subject = "service " + name
+    evidence = node.mover.evidence(OF_SERVICE + name)
     lacking = _lacking_agent(service) if unit is None else list(dict.fromkeys(unit.lacking()))
     lacking = [each for each in lacking if not _is_on_disk(each, placed.earlier)]
-    certain = [each for each in lacking if not _may_appear(each, placed.earlier)]
-    kind = FAILED_BEFORE if service.essential else DEFECT
-    has_test = name in node.config.site.get("tests", {})
-    if certain or (failed_test and not failed_test.startswith((TIMED_OUT, INCONCLUSIVE))):
-        text = f"lacks {', '.join(certain)}" if certain else f"fails its test: {failed_test}"
-        return _obstacle(placed, text, "set the service up as on the other nodes")
-    if evidence and evidence.problem:
-        text = f"has failed here on {date_of(evidence.at)}: {evidence.problem}"
-        return Finding(Level.WARNING, subject, text, f"repair it; then {TO_CLEAR}", kind=kind)
-    if placed.state == "failed" and not evidence and not (unit and unit.was_terminated):
-        remedy = f"repair it (journalctl -u {name}); then {TO_CLEAR}"
-        return Finding(Level.WARNING, subject, "is in the state failed", remedy, kind=kind)
-    if failed_test and not failed_test.startswith(INCONCLUSIVE):
+    problem = _certain_problem(placed, lacking, failed_test)
+    if problem:
+        return _obstacle(placed, problem, "set the service up as on the other nodes")
+    earlier_failure = _earlier_failure(placed, unit, evidence)
+    if earlier_failure:
+        return earlier_failure
+    if failed_test.startswith(TIMED_OUT):
         return untested(subject, f"the test of {name} gives {failed_test}", "run it by hand")
     if lacking:
         return untested(subject, f"{name} lacks {', '.join(lacking)}", "install that, unless the start provides it")
-    if has_test and not failed_test:
+    if name in node.config.site.get("tests", {}) and not failed_test:
         return ok(subject, "passes its test")
     if evidence and not changed:
         node.starts[name] = date_of(evidence.at)
@@ -176,6 +175,31 @@ def _on_standby(
         return untested(subject, f"the test of {name} gives {failed_test}", "run a drill")
     text = f"{name} has not started with the present {changed[0]}" if evidence else f"{name} has never started"
     return untested(subject, text, "run a drill" if service.disk else "give it a `test`, or run a drill")
+
+
+def _certain_problem(placed: _Placed, lacking: List[str], failed_test: str) -> str:
+    """Return why a service would certainly not start on this node, or an empty string."""
+    certain = [each for each in lacking if not _may_appear(each, placed.earlier)]
+    if certain:
+        return f"lacks {', '.join(certain)}"
+    if failed_test and not failed_test.startswith((TIMED_OUT, INCONCLUSIVE)):
+        return f"fails its test: {failed_test}"
+    return ""
+
+
+def _earlier_failure(placed: _Placed, unit: Optional[UnitFile], evidence: Optional[Evidence]) -> Optional[Finding]:
+    """Return a warning if the service's last run on this node has failed, by our record or else by systemd's."""
+    name = placed.service.unit
+    subject = "service " + name
+    kind = FAILED_BEFORE if placed.service.essential else DEFECT
+    if evidence and evidence.problem:
+        text = f"has failed here on {date_of(evidence.at)}: {evidence.problem}"
+        return Finding(Level.WARNING, subject, text, f"repair it; then {TO_CLEAR}", kind=kind)
+    was_terminated = unit is not None and unit.was_terminated
+    if placed.state == "failed" and not evidence and not was_terminated:
+        remedy = f"repair it (journalctl -u {name}); then {TO_CLEAR}"
+        return Finding(Level.WARNING, subject, "is in the state failed", remedy, kind=kind)
+    return None
 
 
 def _record_files(node: ExaminedNode, service: Service, unit: Optional[UnitFile]) -> List[str]:

@@ -3,7 +3,7 @@
 
 import ipaddress
 import re
-from typing import List, NamedTuple, Optional, Sequence, Tuple
+from typing import Iterator, List, NamedTuple, Optional, Sequence, Tuple
 
 from cloudvip.base.netcopy.fates import Connection
 from cloudvip.base.netcopy.packets import ICMP, TCP
@@ -62,20 +62,37 @@ def questions(
 
     server = next((each for each in routing.networks if _contains(each.known_as, destination)), None)
     plain = Inquiry(Connection(sender, destination, protocol, port, interface or None), None, server)
-    found = []
+    found = [
+        Inquiry(
+            plain.connection._replace(source=translated(sender, network.destination), incoming=incoming),
+            network,
+            server,
+        )
+        for incoming, network in _networks_with(sender, interface, routing, interfaces)
+    ]
+    # No two networks are known by the same addresses.
+    by_known = [each for each in found if each.known_source == sender]
+    if by_known:
+        return by_known
+    # A mapped network may have the addresses of those who connect to it.
+    may_be_other = server is not None and not interface
+    return [plain, *found] if may_be_other or not found else found
+
+
+def _networks_with(
+    address: str, interface: str, routing: Routing, interfaces: Sequence[Interface]
+) -> Iterator[Tuple[Optional[str], RoutedNetwork]]:
+    """Yield the routed networks that have `address` as a real or a mapped address, each after its interface's name.
+
+    interface: if not empty, only the networks behind this interface count.
+    """
     for subnet in routing.subnets:
         incoming = name_of(interfaces, subnet.vip)
         if interface not in ("", incoming):
             continue
         for network in subnet.networks:
-            if _contains(network.known_as, sender) or _contains(network.destination, sender):
-                own = translated(sender, network.destination)
-                found.append(Inquiry(plain.connection._replace(source=own, incoming=incoming), network, server))
-    # No two networks are known by the same addresses.
-    by_known = [each for each in found if each.known_source == sender]
-    # A mapped network may have the addresses of those who connect to it.
-    may_be_other = server is not None and not interface
-    return by_known or [*[plain] * (may_be_other or not found), *found]
+            if _contains(network.known_as, address) or _contains(network.destination, address):
+                yield incoming, network
 
 
 def _split(target: str) -> Tuple[str, int]:
