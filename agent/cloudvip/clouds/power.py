@@ -3,7 +3,7 @@
 
 import abc
 import contextlib
-from typing import Callable, NamedTuple, Optional, Tuple
+from typing import Callable, NamedTuple, Optional, Set, Tuple
 
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.errors import AbortReason, CloudError, ErrorKind, raise_if_aborted
@@ -31,6 +31,10 @@ class PowerGoal(NamedTuple):
     under_way: Tuple[str, ...]
     dead_ends: Tuple[str, ...] = ()
     graceful: Tuple[str, ...] = ()
+
+    def needs_action(self, state: str) -> bool:
+        """Return whether the action has to be sent, or sent again, to an instance in this state."""
+        return state not in self.done + self.under_way + self.dead_ends
 
 
 class Power(abc.ABC):
@@ -104,23 +108,18 @@ class Power(abc.ABC):
                 found = self.state(instance_id, deadline)
                 states.add(found)
                 is_done = found in goal.done
-                if not is_done and found not in goal.under_way + goal.dead_ends:
+                if goal.needs_action(found):
                     raise_if_aborted(veto_reason)
                     found = self.act(instance_id, goal.action, deadline, abort_reason)
                     is_sent = True
                 elif found in goal.graceful and not is_sent:
                     is_sent = True
-                    # Ignore a rejection, because the action in progress also leads to the goal.
-                    with contextlib.suppress(CloudError):
-                        if not veto_reason():
-                            self.act(instance_id, goal.action, deadline, abort_reason)
+                    self._hasten(instance_id, goal, deadline, veto_reason, abort_reason)
                 states.add(found)
                 on_state(found)
                 if is_done:
                     return
-                advice = self.advice(instance_id, found) if goal is self.off else ""
-                kind = ErrorKind.FATAL if found in goal.dead_ends else ErrorKind.RETRYABLE
-                problem = CloudError(kind, f"it is {found}{advice and '; ' + advice}")
+                problem = self._not_reached(instance_id, goal, found)
                 pause = _PAUSE
             except CloudError as error:
                 problem = error
@@ -128,8 +127,27 @@ class Power(abc.ABC):
             if problem.kind is ErrorKind.FATAL:
                 break
             self.clock.sleep(max(0.0, min(pause, deadline.remaining())))
+        raise self._with_unknown_states(problem, states)
+
+    def _hasten(
+        self, instance_id: str, goal: PowerGoal, deadline: Deadline, veto_reason: AbortReason, abort_reason: AbortReason
+    ) -> None:
+        """Send the goal's action to an instance on which another client's graceful action may be in progress."""
+        # Ignore a rejection, because the action in progress also leads to the goal.
+        with contextlib.suppress(CloudError):
+            if not veto_reason():
+                self.act(instance_id, goal.action, deadline, abort_reason)
+
+    def _not_reached(self, instance_id: str, goal: PowerGoal, state: str) -> CloudError:
+        """Return the error for an instance whose state does not prove the goal. It is fatal in a dead end."""
+        kind = ErrorKind.FATAL if state in goal.dead_ends else ErrorKind.RETRYABLE
+        advice = self.advice(instance_id, state) if goal is self.off else ""
+        return CloudError(kind, f"it is {state}; {advice}" if advice else f"it is {state}")
+
+    def _with_unknown_states(self, problem: CloudError, states: Set[str]) -> CloudError:
+        """Return the error with a remark on each of the states that this program does not recognise."""
         unknown = [self._unknown_value(state) for state in sorted(states) if self.unrecognised(state)]
-        raise CloudError(problem.kind, "; ".join([str(problem), *unknown])) if unknown else problem
+        return CloudError(problem.kind, "; ".join([str(problem), *unknown])) if unknown else problem
 
     def failed_start(self, instance_id: str, deadline: Deadline) -> str:
         """Watch an instance after an accepted start, and return why it is not running, or "" if it is.

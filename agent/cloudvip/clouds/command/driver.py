@@ -29,6 +29,34 @@ _FIRST_PAUSE = 0.5
 _LONGEST_PAUSE = 4.0
 
 
+class _ClaimQueue:
+    """The progress of one call of CommandDriver.assign(), which tries to claim at most one VIP in each round."""
+
+    def __init__(self, vips: Sequence[Vip], clock: Clock) -> None:
+        # The VIPs without a result, and the number of attempts for each VIP, by address.
+        self.waiting = {vip.address: vip for vip in vips}
+        self.attempts: Dict[str, int] = collections.Counter()
+        self.has_claimed = False
+        # Seconds spent on failures and back-offs since the last success.
+        self.wasted = 0.0
+        self._clock = clock
+        self._began = clock.monotonic()
+        self._round_began = self._began
+
+    def begin_round(self) -> None:
+        self._round_began = self._clock.monotonic()
+
+    def waste_round(self) -> None:
+        """Count the time since begin_round() as wasted."""
+        self.wasted += self._clock.monotonic() - self._round_began
+
+    def finish(self, vip: Vip, error: Optional[CloudError], note: str = "", missing: str = "") -> AssignResult:
+        """Take a VIP off the queue, and return its result."""
+        self.waiting.pop(vip.address, None)
+        seconds = self._clock.monotonic() - self._began
+        return AssignResult(vip, seconds, self.attempts[vip.address], "", error, note, missing)
+
+
 class CommandDriver(Driver):
     """The driver for `cloudvip_cloud: command`. Raises ConfigError if a setting is missing."""
 
@@ -41,53 +69,56 @@ class CommandDriver(Driver):
 
     def assign(self, vips: Sequence[Vip], deadline: Deadline, abort_reason: AbortReason) -> Iterator[AssignResult]:
         """Claim the VIPs in turn. Give up after twice the script's time limit without a success. Raises OSError."""
-        began = self._clock.monotonic()
-        wasted = 0.0
-        waiting = {vip.address: vip for vip in vips}
-        attempts: Dict[str, int] = collections.Counter()
-        has_claimed = False
-
-        def finish(vip: Vip, error: Optional[CloudError], note: str = "", missing: str = "") -> AssignResult:
-            waiting.pop(vip.address, None)
-            return AssignResult(vip, self._clock.monotonic() - began, attempts[vip.address], "", error, note, missing)
-
-        while waiting and wasted < 2 * self._script.timeout and deadline.remaining() > 0 and not abort_reason():
-            started = self._clock.monotonic()
-            due = self._ledger.due(CLAIM, list(waiting))
-            # After a success the API evidently works, so each VIP gets one attempt whatever its back-off.
-            due += [address for address in waiting if has_claimed and not attempts[address]]
-            if not due:
+        queue = _ClaimQueue(vips, self._clock)
+        patience = 2 * self._script.timeout
+        while queue.waiting and queue.wasted < patience and deadline.remaining() > 0 and not abort_reason():
+            queue.begin_round()
+            vip = self._next_due(queue)
+            if vip is None:
                 self._clock.sleep(TICK)
-                wasted += self._clock.monotonic() - started
+                queue.waste_round()
                 continue
-            vip = waiting[due[0]]
             try:
                 with self._state.lock(CLAIM_LOCK):
-                    attempts[vip.address] += 1
-                    yield finish(vip, None, self._claim(vip, deadline, abort_reason))
-                has_claimed = True
-                wasted = 0.0
+                    queue.attempts[vip.address] += 1
+                    yield queue.finish(vip, None, self._claim(vip, deadline, abort_reason))
+                queue.has_claimed = True
+                queue.wasted = 0.0
             except BusyError:
                 self._clock.sleep(TICK)
             except CloudError as error:
                 if abort_reason():
                     break
-                recent = None if has_claimed else self._reusable(_DECISION_LEVEL, 0.0).get(vip.address)
-                if self._is_gone(vip, recent or self._ask(vip, deadline, abort_reason), deadline, abort_reason):
-                    yield finish(vip, None, missing=self._script.location(GONE).missing)
-                    continue
-                wasted += self._clock.monotonic() - started
-                self.attempt_failed(str(error))
-                self._ledger.record_failure(CLAIM, vip.address, str(error))
-                if error.kind is ErrorKind.FATAL:
-                    yield finish(vip, error)
-                # Some providers refuse a repeated claim. Wait out the timeout, in which a peer's claim may still end.
-                elif wasted >= self._script.timeout:
-                    for own in self._still_here(list(waiting.values()), deadline, abort_reason):
-                        yield finish(own, None, f"{own.address} is here although {error}")
-        for vip in list(waiting.values()):
+                yield from self._after_failed_claim(queue, vip, error, deadline, abort_reason)
+        for vip in list(queue.waiting.values()):
             reason = abort_reason() or self._ledger.last_error(CLAIM, vip.address) or "other claims took all the time"
-            yield finish(vip, CloudError(ErrorKind.RETRYABLE, reason))
+            yield queue.finish(vip, CloudError(ErrorKind.RETRYABLE, reason))
+
+    def _next_due(self, queue: _ClaimQueue) -> Optional[Vip]:
+        """Return the VIP to claim next, or None if all have to wait for their back-off."""
+        due = self._ledger.due(CLAIM, list(queue.waiting))
+        if queue.has_claimed:
+            # After a success the API evidently works, so each VIP gets one attempt whatever its back-off.
+            due += [address for address in queue.waiting if not queue.attempts[address]]
+        return queue.waiting[due[0]] if due else None
+
+    def _after_failed_claim(
+        self, queue: _ClaimQueue, vip: Vip, error: CloudError, deadline: Deadline, abort_reason: AbortReason
+    ) -> Iterator[AssignResult]:
+        """Record a failed claim, and yield the results of the VIPs for which no further attempt makes sense."""
+        recent = None if queue.has_claimed else self._reusable(_DECISION_LEVEL, 0.0).get(vip.address)
+        if self._is_gone(vip, recent or self._ask(vip, deadline, abort_reason), deadline, abort_reason):
+            yield queue.finish(vip, None, missing=self._script.location(GONE).missing)
+            return
+        queue.waste_round()
+        self.attempt_failed(str(error))
+        self._ledger.record_failure(CLAIM, vip.address, str(error))
+        if error.kind is ErrorKind.FATAL:
+            yield queue.finish(vip, error)
+        # Some providers refuse a repeated claim. Wait out the timeout, in which a peer's claim may still end.
+        elif queue.wasted >= self._script.timeout:
+            for own in self._still_here(list(queue.waiting.values()), deadline, abort_reason):
+                yield queue.finish(own, None, f"{own.address} is here although {error}")
 
     def _claim(self, vip: Vip, deadline: Deadline, abort_reason: AbortReason) -> str:
         """Claim a VIP, wait until `locate` confirms that, and return a note for the log. Raises CloudError."""

@@ -8,7 +8,7 @@ import collections
 import contextlib
 from typing import Any, Callable, Dict, FrozenSet, Generator, Iterator, Optional, Sequence, Tuple
 
-from cloudvip.base.clock import Deadline
+from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.errors import AbortReason, CloudError, ErrorKind, MissingFieldError
 from cloudvip.base.model import Presence, Vip
 from cloudvip.base.retry import backoff, in_parallel
@@ -30,6 +30,65 @@ from cloudvip.clouds.oci.token import OciCredential
 # How many times a claim tries to fetch a token when it has none.
 _TOKEN_ATTEMPTS = 2
 _TIMED_OUT = "the API did not answer in time"
+
+
+class _AssignAttempts:
+    """The attempts to move one VIP to this node.
+
+    left: returns the number of VIPs that are still to be moved, on which the back-off depends.
+    """
+
+    def __init__(self, vip: Vip, clock: Clock, left: Callable[[], int]) -> None:
+        self.vip = vip
+        self.object_id = ids(vip).private_ip_id
+        # See AssignResult for these two.
+        self.note = ""
+        self.retried = ""
+        # The number of attempts that got no token.
+        self.tokenless = 0
+        self.failure: Optional[CloudError] = None
+        # Seconds of back-off before the next attempt, or None to give up.
+        self.wait: Optional[float] = None
+        # Whether the cause of the last failure has been removed, so that `wait` does not apply.
+        self.retries_at_once = False
+        self._clock = clock
+        self._left = left
+        self._began = clock.monotonic()
+        self._count = 0
+        # Count the failures of each kind, so that throttling does not use up the retries for permission errors.
+        self._failures: Dict[ErrorKind, int] = collections.defaultdict(int)
+
+    def begin(self) -> None:
+        self._count += 1
+        self.retries_at_once = False
+
+    def record(self, failure: CloudError) -> None:
+        """Count a failure, and choose the back-off that follows it."""
+        self.failure = failure
+        self._failures[failure.kind] += 1
+        self.wait = backoff(failure, self._failures[failure.kind], self._left(), self._clock.uniform)
+
+    def is_lookup_due(self) -> bool:
+        """Return whether to check if the last failure comes from a deleted or recreated object.
+
+        That is checked after the first denial, because the group's services wait for the claim, and before giving up.
+        """
+        is_denied = self.failure is not None and self.failure.kind is ErrorKind.PERMISSION
+        is_first_or_last = self._failures[ErrorKind.PERMISSION] == 1 or self.wait is None
+        has_new_object = bool(self.note)
+        return is_denied and is_first_or_last and not has_new_object
+
+    def succeeded(self, request_id: str) -> AssignResult:
+        return AssignResult(self.vip, self._seconds(), self._count, request_id, None, self.note, retried=self.retried)
+
+    def gone(self, description: str) -> AssignResult:
+        return AssignResult(self.vip, self._seconds(), self._count, "", None, missing=description)
+
+    def failed(self) -> AssignResult:
+        return AssignResult(self.vip, self._seconds(), self._count, "", self.failure, self.note)
+
+    def _seconds(self) -> float:
+        return self._clock.monotonic() - self._began
 
 
 class OciDriver(OciClient, Driver):
@@ -146,59 +205,71 @@ class OciDriver(OciClient, Driver):
         self, vip: Vip, deadline: Deadline, abort_reason: AbortReason, left: Callable[[], int]
     ) -> Generator[None, None, AssignResult]:
         """Move one VIP, and yield to the other VIPs before each back-off."""
-        began = self.clock.monotonic()
-        attempts = tokenless = 0
-        # Count the attempts for each error kind, so that throttling does not use up the retries for permission errors.
-        failures: Dict[ErrorKind, int] = collections.defaultdict(int)
-        object_id = ids(vip).private_ip_id
-        note = retried = ""
+        attempts = _AssignAttempts(vip, self.clock, left)
         while True:
-            attempts += 1
-            credential = None
-            try:
-                credential = self.session.credential()
-                request_id = self._update(vip, object_id, credential, deadline, abort_reason)
-                return AssignResult(
-                    vip, self.clock.monotonic() - began, attempts, request_id, None, note, retried=retried
-                )
-            except CloudError as error:
-                failure = error
-                retried = str(error)
-            self.attempt_failed(retried)
-            failures[failure.kind] += 1
-            wait = backoff(failure, failures[failure.kind], left(), self.clock.uniform)
-            tokenless += credential is None
-            if tokenless >= _TOKEN_ATTEMPTS:
-                # Give up early: another node may have a token, and can only try after this node has failed.
-                wait = None
-            try:
-                if failure.kind is ErrorKind.AUTH and credential:
-                    self.session.replace(credential)
-                    continue
-                # Check whether the object was deleted or recreated: after the first denial, because the group's
-                # services wait for the claim, and again before giving up.
-                if failure.kind is ErrorKind.PERMISSION and (wait is None or failures[failure.kind] == 1) and not note:
-                    found = self._find_again(vip, failure, deadline, abort_reason)
-                    if found is None or missing(vip, found):
-                        took = self.clock.monotonic() - began
-                        return AssignResult(vip, took, attempts, "", None, missing=missing(vip, found))
-                    if found.id != object_id:
-                        object_id = found.id
-                        note = f"the object of {vip.address} is {found.id} now; run the playbook"
-                        continue
-                    text = f"{failure}; the object exists, so it is the permission or this node's VNIC"
-                    hint = "" if found.vnic_id else "; its first VNIC may need more permissions: see cloudvip doctor"
-                    failure = CloudError(failure.kind, f"{text} {ids(vip).vnic_id}{hint}")
-            except CloudError as error:
-                if error is not failure:
-                    failure = error
-                    failures[failure.kind] += 1
-                    wait = backoff(failure, failures[failure.kind], left(), self.clock.uniform)
-            if wait is not None:
-                yield
-            if wait is None or wait >= deadline.remaining():
-                return AssignResult(vip, self.clock.monotonic() - began, attempts, "", failure, note)
-            self.clock.sleep(wait)
+            result = self._attempt(attempts, deadline, abort_reason)
+            if result:
+                return result
+            if attempts.retries_at_once:
+                continue
+            if attempts.wait is None:
+                return attempts.failed()
+            yield
+            if attempts.wait >= deadline.remaining():
+                return attempts.failed()
+            self.clock.sleep(attempts.wait)
+
+    def _attempt(
+        self, attempts: _AssignAttempts, deadline: Deadline, abort_reason: AbortReason
+    ) -> Optional[AssignResult]:
+        """Try once to move a VIP. Return the result, or None after a failure, which `attempts` then describes."""
+        attempts.begin()
+        credential = None
+        try:
+            credential = self.session.credential()
+            request_id = self._update(attempts.vip, attempts.object_id, credential, deadline, abort_reason)
+            return attempts.succeeded(request_id)
+        except CloudError as error:
+            failure = error
+        attempts.retried = str(failure)
+        self.attempt_failed(attempts.retried)
+        attempts.record(failure)
+        if credential is None:
+            attempts.tokenless += 1
+        if attempts.tokenless >= _TOKEN_ATTEMPTS:
+            # Give up early: another node may have a token, and can only try after this node has failed.
+            attempts.wait = None
+        try:
+            if failure.kind is ErrorKind.AUTH and credential:
+                self.session.replace(credential)
+                attempts.retries_at_once = True
+            elif attempts.is_lookup_due():
+                return self._explain_denial(attempts, failure, deadline, abort_reason)
+        except CloudError as error:
+            if error is not failure:
+                attempts.record(error)
+        return None
+
+    def _explain_denial(
+        self, attempts: _AssignAttempts, denial: CloudError, deadline: Deadline, abort_reason: AbortReason
+    ) -> Optional[AssignResult]:
+        """Look a VIP's object up after a denial, and return a result if the object is gone. Raises CloudError.
+
+        Otherwise update `attempts` with the ID of the recreated object, or with a more precise error.
+        """
+        vip = attempts.vip
+        found = self._find_again(vip, denial, deadline, abort_reason)
+        if found is None or missing(vip, found):
+            return attempts.gone(missing(vip, found))
+        if found.id != attempts.object_id:
+            attempts.object_id = found.id
+            attempts.note = f"the object of {vip.address} is {found.id} now; run the playbook"
+            attempts.retries_at_once = True
+            return None
+        text = f"{denial}; the object exists, so it is the permission or this node's VNIC"
+        hint = "" if found.vnic_id else "; its first VNIC may need more permissions: see cloudvip doctor"
+        attempts.failure = CloudError(denial.kind, f"{text} {ids(vip).vnic_id}{hint}")
+        return None
 
     def _update(
         self, vip: Vip, object_id: str, credential: OciCredential, deadline: Deadline, abort_reason: AbortReason

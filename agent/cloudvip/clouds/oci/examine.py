@@ -5,7 +5,7 @@ import configparser
 import contextlib
 import ipaddress
 from pathlib import Path
-from typing import Any, Dict, Iterator, Sequence, Tuple, Union
+from typing import Any, Dict, Iterator, Optional, Sequence, Tuple, Union
 
 from cloudvip.base import process, proxy
 from cloudvip.base.clock import Deadline, duration
@@ -232,25 +232,15 @@ def _allowed(client: OciClient, vip: Vip, holder: Location, deadline: Deadline) 
     address = vip.address
     list_call = f"List{kind.name}s"
     get_call = "Get" + kind.name
-    update_call = "Update" + kind.name
+    list_problem = f"subnet of {address}: {holder.detail}"
     if holder.presence is Presence.UNKNOWN and not holder.refused:
-        yield _unanswered(
-            client, list_call, f"subnet of {address}: {holder.detail}", not holder.permanent, holder.remedy
-        )
+        yield _unanswered(client, list_call, list_problem, not holder.permanent, holder.remedy)
         return
-    target = f"{kind.path}/{ids(vip).private_ip_id}"
-
-    def attempt(operation: str, method: str, body: Any = None, if_match: str = "") -> Union[Response, CloudError]:
-        try:
-            return client.call(operation, method, target, deadline, body, if_match)
-        except CloudError as error:
-            return error
-
-    read = attempt(get_call, "GET")
+    read = _try_call(client, vip, deadline, get_call, "GET")
     if holder.refused:
         known = () if isinstance(read, CloudError) else NEEDED[get_call]
         lacking = [permission for permission in NEEDED[list_call] if permission not in known]
-        yield refused(list_call, f"subnet of {address}: {holder.detail}", lacking)
+        yield refused(list_call, list_problem, lacking)
     else:
         yield ok(list_call, f"allowed in the subnet of {address}")
     if isinstance(read, CloudError):
@@ -264,27 +254,50 @@ def _allowed(client: OciClient, vip: Vip, holder: Location, deadline: Deadline) 
     except CloudError as error:
         yield _failed(client, get_call, address, error)
         return
+    yield ok(get_call, f"allowed for {address}")
+    yield _update_allowed(client, vip, found, vnic_id, read.headers.get("etag") or "none", deadline)
+
+
+def _update_allowed(
+    client: OciClient, vip: Vip, found: Dict[str, Any], vnic_id: Optional[str], etag: str, deadline: Deadline
+) -> Finding:
+    """Test the permission to move a VIP with an update that changes nothing.
+
+    found, vnic_id, etag: the VIP's object as it has just been read, its VNIC, and its ETag.
+    """
+    call = "Update" + kind_of(vip).name
     # Choose a field for a no-op update. Where OCI does not support reserved private IPs, there is no `lifetime`.
     harmless = "lifetime" if found.get("lifetime") in ("RESERVED", "EPHEMERAL") else "displayName"
     as_it_is = {harmless: found[harmless]} if found.get(harmless) else {}
-    compartment_id = str(found.get("compartmentId") or "")
-    yield ok(get_call, f"allowed for {address}")
     # The update names the VIP's current VNIC, so it changes nothing. If another node takes the VIP over at this moment,
     # the ETag no longer matches, and the API rejects the request.
-    etag = read.headers.get("etag") or "none"
-    write = attempt(update_call, "PUT", {"vnicId": vnic_id} if vnic_id else as_it_is, etag)
+    write = _try_call(client, vip, deadline, call, "PUT", {"vnicId": vnic_id} if vnic_id else as_it_is, etag)
     if not isinstance(write, CloudError) or write.kind is ErrorKind.CONFLICT:
         untried = "; VNIC_UNASSIGN can only be tried while a VNIC has it" if vip.ipv6 and not vnic_id else ""
-        yield ok(update_call, f"allowed for {address} (it was left where it is{untried})")
-        return
-    part: Tuple[str, ...] = ()
+        return ok(call, f"allowed for {vip.address} (it was left where it is{untried})")
+    lacking: Tuple[str, ...] = ()
     if vip.ipv6 and write.kind is ErrorKind.PERMISSION:
-        without_move = attempt(update_call, "PUT", as_it_is, etag) if vnic_id else write
-        if not isinstance(without_move, CloudError):
-            part = MOVE
-        elif without_move.kind is ErrorKind.PERMISSION:
-            part = ("IPV6_UPDATE",)
-    yield _failed(client, update_call, address, write, part, compartment_id)
+        without_move = _try_call(client, vip, deadline, call, "PUT", as_it_is, etag) if vnic_id else write
+        lacking = _lacking_for_ipv6(without_move)
+    return _failed(client, call, vip.address, write, lacking, str(found.get("compartmentId") or ""))
+
+
+def _lacking_for_ipv6(without_move: Union[Response, CloudError]) -> Tuple[str, ...]:
+    """Return the permissions for whose lack an IPv6 address cannot be moved, given an update that names no VNIC."""
+    if not isinstance(without_move, CloudError):
+        return MOVE
+    return ("IPV6_UPDATE",) if without_move.kind is ErrorKind.PERMISSION else ()
+
+
+def _try_call(
+    client: OciClient, vip: Vip, deadline: Deadline, operation: str, method: str, body: Any = None, if_match: str = ""
+) -> Union[Response, CloudError]:
+    """Call the API for a VIP's object, and return the response or the error."""
+    target = f"{kind_of(vip).path}/{ids(vip).private_ip_id}"
+    try:
+        return client.call(operation, method, target, deadline, body, if_match)
+    except CloudError as error:
+        return error
 
 
 def _first_claims(client: OciClient, node: NodeView, deadline: Deadline) -> Iterator[Finding]:
