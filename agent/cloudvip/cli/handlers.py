@@ -4,10 +4,10 @@
 import argparse
 import json
 import sys
-from typing import NamedTuple, TextIO
+from typing import Iterable, List, NamedTuple, TextIO
 
 from cloudvip.base.clock import duration
-from cloudvip.base.config import is_group_name
+from cloudvip.base.config import Config, is_group_name
 from cloudvip.base.model import Outcome, Result
 from cloudvip.core.evidence import forget_failures
 from cloudvip.core.linger import permitted
@@ -96,30 +96,53 @@ def _finish(result: Result, errors: TextIO) -> int:
 def run_apply(call: Invocation) -> int:
     """Apply a changed configuration to the groups that this node holds, or that linger here."""
     mover = call.mover
-    options = call.options
-    output = call.output
     config = mover.config()
-    if options.group:
-        config.group(options.group)
+    only = call.options.group
+    if only:
+        # Refuse an unknown group.
+        config.group(only)
+    _end_forbidden_lingering(call, config, [only] if only else mover.lingering.groups())
     codes = [0]
-    for name in [options.group] if options.group else mover.lingering.groups():
-        found = mover.lingering.get(name)
-        if found and mover.lingering.end(name, permitted(config, name, found.vips)):
-            output.write(f"{name}: lingers no more\n")
-    for name in [options.group] if options.group else sorted(config.groups):
-        claim = mover.state.held(name)
-        if claim is None or mover.awaits_resource(name):
-            continue
-        is_due = claim.pending or claim.revision != config.groups[name].revision
-        if is_due or mover.netdev.misplaced(mover.interfaces() or (), claim.vips):
+    for name in [only] if only else sorted(config.groups):
+        if _needs_apply(mover, config, name):
             codes.append(_finish(mover.apply(name, config.pace("claim_timeout", _CLAIM_SECONDS)), call.errors))
-            output.write(f"{name}: taken up\n")
-    # No engine releases a former group that it has never known, as after a change of the engine.
-    for name in [] if options.group else sorted(config.former_groups.keys() - config.groups.keys()):
+            call.output.write(f"{name}: taken up\n")
+    if not only:
+        codes += _release_former_groups(call, config)
+    return max(codes)
+
+
+def _end_forbidden_lingering(call: Invocation, config: Config, groups: Iterable[str]) -> None:
+    """End the lingering of those VIPs of the groups for which the configuration no longer permits it."""
+    lingering = call.mover.lingering
+    for name in groups:
+        found = lingering.get(name)
+        if found and lingering.end(name, permitted(config, name, found.vips)):
+            call.output.write(f"{name}: lingers no more\n")
+
+
+def _needs_apply(mover: Mover, config: Config, group: str) -> bool:
+    """Return whether this node holds the group with an outdated claim, or with pending or misplaced VIPs."""
+    claim = mover.state.held(group)
+    if claim is None or mover.awaits_resource(group):
+        return False
+    if claim.pending or claim.revision != config.groups[group].revision:
+        return True
+    return bool(mover.netdev.misplaced(mover.interfaces() or (), claim.vips))
+
+
+def _release_former_groups(call: Invocation, config: Config) -> List[int]:
+    """Release the claimed groups that have left the configuration, and return an exit code for each.
+
+    No engine releases a former group that it has never known, as after a change of the engine.
+    """
+    mover = call.mover
+    codes = []
+    for name in sorted(config.former_groups.keys() - config.groups.keys()):
         if mover.state.has_claim(name) and not awaits_successor(config, mover.state, name):
             codes.append(_finish(mover.release(name), call.errors))
-            output.write(f"{name}: released\n")
-    return max(codes)
+            call.output.write(f"{name}: released\n")
+    return codes
 
 
 def run_status(call: Invocation) -> int:
@@ -220,47 +243,53 @@ def run_doctor(call: Invocation) -> int:
 
 
 def run_interfaces(call: Invocation) -> int:
-    from cloudvip.base.interfaces import (
-        InterfaceConfigurator,
-        as_command,
-        differences,
-        reply_table_differences,
-        vip_interfaces,
-    )
+    return _apply_interfaces(call) if call.options.action == "apply" else _show_interfaces(call)
+
+
+def _apply_interfaces(call: Invocation) -> int:
+    """Configure the VIPs' interfaces, and print the commands that have changed something."""
+    from cloudvip.base.interfaces import InterfaceConfigurator, as_command, vip_interfaces
     from cloudvip.base.mtu import Mtus
 
     mover = call.mover
-    options = call.options
-    output = call.output
     config = mover.config()
     desired = vip_interfaces(config.file)
     mtus = Mtus(config.file, mover.state)
     interfaces = InterfaceConfigurator(mover.clock)
-    if options.action == "apply":
-        is_repeat = options.periodic and mover.state.read(_APPLIED) is not None
-        if is_repeat and mover.maintenance.in_force():
-            return 0
-        mover.state.write(_APPLIED, {})
-        lines = interfaces.apply(desired, 0.0 if is_repeat else _INTERFACES_SECONDS, mtus.prepare)
-        if config.router:
-            lines += interfaces.delete_oci_utils_rules({v.address for g in config.groups.values() for v in g.vips})
-        if interfaces.reply_table_error:
-            mover.log.warning(f"interfaces: the table for replies cannot be loaded: {interfaces.reply_table_error}")
-        output.write("".join(f"{as_command(line)}\n" for line in lines))
+    is_repeat = call.options.periodic and mover.state.read(_APPLIED) is not None
+    if is_repeat and mover.maintenance.in_force():
         return 0
-    current = interfaces.read(desired)
+    mover.state.write(_APPLIED, {})
+    lines = interfaces.apply(desired, 0.0 if is_repeat else _INTERFACES_SECONDS, mtus.prepare)
+    if config.router:
+        lines += interfaces.delete_oci_utils_rules({v.address for g in config.groups.values() for v in g.vips})
+    if interfaces.reply_table_error:
+        mover.log.warning(f"interfaces: the table for replies cannot be loaded: {interfaces.reply_table_error}")
+    call.output.write("".join(f"{as_command(line)}\n" for line in lines))
+    return 0
+
+
+def _show_interfaces(call: Invocation) -> int:
+    """Print the VIPs' interfaces as configured, and how the kernel differs. Return 1 if it does."""
+    from cloudvip.base.interfaces import InterfaceConfigurator, differences, reply_table_differences, vip_interfaces
+    from cloudvip.base.mtu import Mtus
+
+    mover = call.mover
+    config = mover.config()
+    desired = vip_interfaces(config.file)
+    mtus = Mtus(config.file, mover.state)
+    current = InterfaceConfigurator(mover.clock).read(desired)
     for interface in desired:
+        if not interface.mtu and not interface.vips:
+            continue
         link = current.link(interface)
         name = link.name if link else interface.mac
+        address = f"{interface.address}/{interface.prefix}" if interface.mtu else "configured by something else"
         vips = ", ".join(interface.vips)
-        what = (
-            f"{interface.address}/{interface.prefix}, table" if interface.mtu else "configured by something else, table"
-        )
         own_table = f" with table {interface.vip_table}" if interface.via_main_table else ""
-        if interface.mtu or vips:
-            output.write(f"{name}: {what} {interface.table}, VIPs {vips}{own_table}\n")
+        call.output.write(f"{name}: {address}, table {interface.table}, VIPs {vips}{own_table}\n")
     wrong = differences(desired, current) + mtus.differences(current) + reply_table_differences(desired, current)
-    output.write("".join(f"{text}\n" for text in wrong))
+    call.output.write("".join(f"{text}\n" for text in wrong))
     return 1 if wrong else 0
 
 

@@ -2,6 +2,7 @@
 """`cloudvip move`: select the groups and their targets, refuse unsafe moves, and run the others."""
 
 import contextlib
+import functools
 from typing import Dict, List, Sequence
 
 from cloudvip.base.config import Config
@@ -112,36 +113,51 @@ def _examine(mover: Mover, config: Config, steerings: Dict[str, Steering]) -> No
 
 
 def _move(call: Invocation, config: Config, steerings: Dict[str, Steering]) -> int:
-    def work(foreground: background.Foreground) -> int:
-        try:
-            if not call.options.force:
-                _examine(call.mover, config, steerings)
-            for text in disk_warnings(config, list(steerings), call.options.force or call.options.at_shutdown):
-                foreground.print_line(text, False)
-        except MoveError as error:
-            foreground.print_line(f"{error}. Nothing was moved.", True)
-            return _REFUSED
-        failures = []
-
-        def ended(each: PlannedMove) -> None:
-            failures.append(each.failure)
-            if each.new_holder and not (call.options.temporary or call.options.at_shutdown):
-                pin_group(call.mover, each.group, each.new_holder)
-            text = each.result or f"a move has failed: {each.failure}"
-            (call.mover.log.warning if each.failure else call.mover.log.info)("move: " + text)
-            foreground.print_line(text, bool(each.failure))
-
-        move(call.mover, config, steerings, ended, call.options.at_shutdown)
-        return int(any(failures))
-
+    """Move the groups in a background process, and return the exit code."""
     if not steerings:
         return 0
+    work = functools.partial(_examine_and_move, call, config, steerings)
     status = background.run(work, call.options.wait, call.output, call.errors)
-    if status is None:
-        for steering in steerings.values():
-            steering.end()
-        call.errors.write("cloudvip: the move was cut short; cloudvip status shows where the groups are\n")
-    return 1 if status is None else status
+    if status is not None:
+        return status
+    for steering in steerings.values():
+        steering.end()
+    call.errors.write("cloudvip: the move was cut short; cloudvip status shows where the groups are\n")
+    return 1
+
+
+def _examine_and_move(
+    call: Invocation, config: Config, steerings: Dict[str, Steering], foreground: background.Foreground
+) -> int:
+    """Move the groups unless a check refuses that, print each result in the foreground, and return the exit code."""
+    options = call.options
+    try:
+        if not options.force:
+            _examine(call.mover, config, steerings)
+        for text in disk_warnings(config, list(steerings), options.force or options.at_shutdown):
+            foreground.print_line(text, False)
+    except MoveError as error:
+        foreground.print_line(f"{error}. Nothing was moved.", True)
+        return _REFUSED
+    failures = []
+
+    def ended(planned: PlannedMove) -> None:
+        failures.append(planned.failure)
+        _conclude(call, planned, foreground)
+
+    move(call.mover, config, steerings, ended, options.at_shutdown)
+    return int(any(failures))
+
+
+def _conclude(call: Invocation, planned: PlannedMove, foreground: background.Foreground) -> None:
+    """Pin the group to its new holder if the move is meant to last, and log and print the move's result."""
+    is_lasting = not (call.options.temporary or call.options.at_shutdown)
+    if planned.new_holder and is_lasting:
+        pin_group(call.mover, planned.group, planned.new_holder)
+    text = planned.result or f"a move has failed: {planned.failure}"
+    log = call.mover.log.warning if planned.failure else call.mover.log.info
+    log("move: " + text)
+    foreground.print_line(text, bool(planned.failure))
 
 
 def _stand_aside(call: Invocation, config: Config, groups: Sequence[str]) -> int:

@@ -129,63 +129,83 @@ class GroupWorker:
                     self.schedule.audit_now(self._now())
 
     def _do(self, task: GroupTask, generation: int) -> bool:
-        mover = self._mover
-        name = self._name
+        """Run a task, and return the result for its handler in _RESULT_HANDLERS.
+
+        generation: that of the schedule when the task began. It changes with each election.
+        """
         if task is GroupTask.RELEASE:
             return self._release()
         if task is GroupTask.CLAIM:
-            if mover.record(name).read().hold_down.seconds_left(self._now()) and mover.taken_by(name):
-                # Another node still answers for the VIPs. This is not logged, because it is retried every few seconds.
-                return False
-            if self._defer_to_holder():
-                return False
-
-            def superseded() -> str:
-                return "" if self.schedule.generation == generation else "the election has changed meanwhile"
-
-            seconds = mover.pace("claim_timeout", _CLAIM_SECONDS)
-            result = mover.claim(name, seconds, superseded=superseded, engine_knows=self._engine_knows)
-            success = result.outcome is Outcome.SUCCESS
-            if success or superseded():
-                return success
-            if not self._held():
-                self._step_down()
-            return False
+            return self._run_claim(generation)
         if task is GroupTask.CHECK:
-            if not mover.exclusive():
-                # Announce the VIPs again: the neighbours' caches may point to a second master that has just stepped
-                # down.
-                mover.announce(name)
-                return not self._held()
-            places = self._locate().existing().values() if self._held() else ()
-            # A second master's claim may have worked although the API answers nobody. A needless claim is harmless.
-            lost = (Presence.ELSEWHERE, Presence.UNKNOWN) if self.schedule.has_had_rival else (Presence.ELSEWHERE,)
-            return not self._held() or any(place.presence in lost for place in places)
+            return self._run_check()
         if task is GroupTask.MONITOR:
-            if not self._monitor():
-                return self._held()
-            if self.services.failed():
-                mover.record(name).change(Release, trouble="one of its services has failed", lingers=False)
-                self._step_down_for_service()
-            elif not self._held() and mover.withheld.read().get(name):
-                # This node has left the group to a newer peer. A hold-down would outlast the failure of that peer.
-                self.contest()
+            return self._run_monitor()
+        return self._run_audit(generation)
+
+    def _run_claim(self, generation: int) -> bool:
+        """Claim the group, and return whether that has succeeded. Step down if a failure leaves it unclaimed."""
+        mover = self._mover
+        name = self._name
+        if mover.record(name).read().hold_down.seconds_left(self._now()) and mover.taken_by(name):
+            # Another node still answers for the VIPs. This is not logged, because it is retried every few seconds.
+            return False
+        if self._defer_to_holder():
+            return False
+
+        def superseded() -> str:
+            return "" if self.schedule.generation == generation else "the election has changed meanwhile"
+
+        seconds = mover.pace("claim_timeout", _CLAIM_SECONDS)
+        result = mover.claim(name, seconds, superseded=superseded, engine_knows=self._engine_knows)
+        if result.outcome is Outcome.SUCCESS:
+            return True
+        if not superseded() and not self._held():
+            self._step_down()
+        return False
+
+    def _run_check(self) -> bool:
+        """Return whether the group has to be claimed again, because a VIP may be on another node."""
+        if not self._mover.exclusive():
+            # Announce the VIPs again: the neighbours' caches may point to a second master that has just stepped down.
+            self._mover.announce(self._name)
+            return not self._held()
+        places = self._locate().existing().values() if self._held() else ()
+        # A second master's claim may have worked although the API answers nobody. A needless claim is harmless.
+        lost = (Presence.ELSEWHERE, Presence.UNKNOWN) if self.schedule.has_had_rival else (Presence.ELSEWHERE,)
+        return not self._held() or any(place.presence in lost for place in places)
+
+    def _run_monitor(self) -> bool:
+        """Monitor the group's VIPs and services, and return whether this node still holds the group."""
+        if not self._monitor():
+            return self._held()
+        if self.services.failed():
+            self._mover.record(self._name).change(Release, trouble="one of its services has failed", lingers=False)
+            self._step_down_for_service()
+        elif not self._held() and self._mover.withheld.read().get(self._name):
+            # This node has left the group to a newer peer. A hold-down would outlast the failure of that peer.
+            self.contest()
+        return self._held()
+
+    def _run_audit(self, generation: int) -> bool:
+        """Audit the group, or retry its pending VIPs. Return False to have a new claim scheduled."""
+        mover = self._mover
+        name = self._name
+        if mover.state.needs_retry(name):
+            retry(mover, name, may_be_split=True)
         else:
-            if mover.state.needs_retry(name):
-                retry(mover, name, may_be_split=True)
-            else:
-                # An audit begins with a monitor, which gives a group up only once.
-                self._step_down_after(audit(mover, name, _AUDIT_SECONDS, repair=True, may_be_split=True))
-            if not self._held() and not mover.exclusive() and self.schedule.generation == generation:
-                mover.record(name).change(HoldDown, began_at=self._now())
-                # Schedule no claim here. The next monitor does, and the claim then waits until no other node answers.
-                return True
-            if is_in_doubt(mover, name):
-                # False schedules a new claim, with a hold-down that keeps two masters from taking the group in turns.
-                return False
-            if not self._held() and (self._locate().has_no_holder() or self._has_no_rival()):
-                # The hold-down only slows a fight with another master.
-                self.contest()
+            # An audit begins with a monitor, which gives a group up only once.
+            self._step_down_after(audit(mover, name, _AUDIT_SECONDS, repair=True, may_be_split=True))
+        if not self._held() and not mover.exclusive() and self.schedule.generation == generation:
+            mover.record(name).change(HoldDown, began_at=self._now())
+            # Schedule no claim here. The next monitor does, and the claim then waits until no other node answers.
+            return True
+        if is_in_doubt(mover, name):
+            # The new claim has a hold-down that keeps two masters from taking the group in turns.
+            return False
+        if not self._held() and (self._locate().has_no_holder() or self._has_no_rival()):
+            # The hold-down only slows a fight with another master.
+            self.contest()
         return self._held()
 
     def _monitor(self) -> bool:

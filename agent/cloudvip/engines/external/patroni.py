@@ -20,30 +20,37 @@ def examine_patroni(config: Config, now: float) -> Iterator[Finding]:
     """Yield the problems that Patroni's REST API shows. Any other elector is untested."""
     answer = query_elector(config)
     status = answer.body
-    leads = answer.result == CHOSEN
-    if not {"patroni", "state"} <= set(status):
+    is_patroni = "patroni" in status and "state" in status
+    if not is_patroni:
         yield UNTESTED_PROMOTION
         return
+    leads = answer.result == CHOSEN
+    has_no_leader = status.get("cluster_unlocked")
     if status.get("pause"):
         yield defect("elector", "Patroni is paused, and promotes no replica", "patronictl resume")
-    if status.get("cluster_unlocked") and now - (status.get("dcs_last_seen") or now) > _TTL:
+    if has_no_leader and now - (status.get("dcs_last_seen") or now) > _TTL:
         yield failure("elector", "Patroni has lost its DCS", "check etcd, Consul or ZooKeeper, and the way there")
-    elif status.get("cluster_unlocked") and not leads:
+    elif has_no_leader and not leads:
         yield defect("elector", "Patroni sees no leader", _REMEDY)
     if status["state"] != "running":
         yield failure("elector", f"Patroni reports PostgreSQL as '{status['state']}'", _REMEDY)
     elif not leads and status.get("role") == "replica":
         yield from _replica(config, status)
-    elif leads and not status.get("cluster_unlocked"):
-        # A replica that is cut off from the DCS may still answer from its cache, but its member key expires.
-        members = query_elector(config, "cluster").body.get("members")
-        if members and len(members) < len(config.site.get("addresses", ())):
-            yield defect("elector", "a node is missing among Patroni's members: does it reach the DCS?", _REMEDY)
-        # Patroni omits an empty list of replication connections. A replica's lag shows nothing on an idle database.
-        streaming = {each.get("application_name") for each in status.get("replication") or ()}
-        for member in filter(_follows_leader, members or ()):
-            if member["name"] not in streaming:
-                yield defect("elector", f"{member['name']} does not stream, so a failover would lose data", _REMEDY)
+    elif leads and not has_no_leader:
+        yield from _leader(config, status)
+
+
+def _leader(config: Config, status: Mapping[str, Any]) -> Iterator[Finding]:
+    """Yield the problems of the replicas that only the leader can see."""
+    members = query_elector(config, "cluster").body.get("members") or ()
+    # A replica that is cut off from the DCS may still answer from its cache, but its member key expires.
+    if members and len(members) < len(config.site.get("addresses", ())):
+        yield defect("elector", "a node is missing among Patroni's members: does it reach the DCS?", _REMEDY)
+    # Patroni omits an empty list of replication connections. A replica's lag shows nothing on an idle database.
+    streaming = {each.get("application_name") for each in status.get("replication") or ()}
+    for member in filter(_follows_leader, members):
+        if member["name"] not in streaming:
+            yield defect("elector", f"{member['name']} does not stream, so a failover would lose data", _REMEDY)
 
 
 def _follows_leader(member: Mapping[str, Any]) -> bool:

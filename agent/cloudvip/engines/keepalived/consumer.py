@@ -194,25 +194,36 @@ class Consumer:
             self._follow_reload()
             self._markers_trusted_at = now + _STALE_MARKER_SECONDS
         if present:
-            if not self._present or self._vanished is not None:
-                self._markers_trusted_at = now + _STALE_MARKER_SECONDS
-            # With a slow profile, a whole restart fits into the grace period.
-            if not self._present or now - (self._vanished or now) > _STALL_LIMIT:
-                self._began = now
-            self._present = True
-            self._vanished = None
+            self._note_presence(now)
         elif self._present:
-            self._vanished = now if self._vanished is None else self._vanished
-            if now - self._vanished >= _GRACE * self._mover.stall_limit:
-                self._present = False
-                self._mover.log.warning("vrrp: keepalived does not run")
-                for name in {*self._workers, *self._mover.state.claimed_groups()}:
-                    self._demote(name)
-            else:
-                self._mover.clock.sleep(_ABSENT_PAUSE)
+            self._note_absence(now)
         if self._markers_trusted_at is not None and now >= self._markers_trusted_at:
             self._markers_trusted_at = None
             self._follow_reload()
+
+    def _note_presence(self, now: float) -> None:
+        """Record that keepalived has the FIFO open, and whether it has just started or reloaded."""
+        has_started = not self._present
+        if has_started or self._vanished is not None:
+            self._markers_trusted_at = now + _STALE_MARKER_SECONDS
+        absent_for = now - (self._vanished or now)
+        # With a slow profile, a whole restart fits into the grace period.
+        if has_started or absent_for > _STALL_LIMIT:
+            self._began = now
+        self._present = True
+        self._vanished = None
+
+    def _note_absence(self, now: float) -> None:
+        """Record that keepalived has closed the FIFO, and demote all groups once the grace period is over."""
+        if self._vanished is None:
+            self._vanished = now
+        if now - self._vanished < _GRACE * self._mover.stall_limit:
+            self._mover.clock.sleep(_ABSENT_PAUSE)
+            return
+        self._present = False
+        self._mover.log.warning("vrrp: keepalived does not run")
+        for name in {*self._workers, *self._mover.state.claimed_groups()}:
+            self._demote(name)
 
     def _read(self) -> Tuple[List[bytes], bool]:
         """Return the FIFO's new complete lines, and whether keepalived has the FIFO open for writing."""

@@ -69,14 +69,21 @@ def find_obstacles(status: ElementTree.Element, me: str, vital: Optional[Dict[st
         remedy = "crm_attribute --name maintenance-mode --delete"
         yield Obstacle("the cluster is in maintenance mode, so nobody takes over", remedy, MAINTENANCE)
     if options.get("stop-all-resources") == "true":
-        yield Obstacle(
-            "the cluster has stop-all-resources set", "crm_attribute --name stop-all-resources --delete", SETUP
-        )
+        remedy = "crm_attribute --name stop-all-resources --delete"
+        yield Obstacle("the cluster has stop-all-resources set", remedy, SETUP)
     node = status.find(f"nodes/node[@name='{me}']")
     if node is None or node.get("online") != "true":
         remedy = "corosync-cfgtool -s; journalctl -u corosync -u pacemaker"
         yield Obstacle("this node is not a member of the cluster", remedy, NO_MEMBER)
         return
+    yield from _member_obstacles(status, node, me)
+    # In maintenance, Pacemaker shows every resource as unmanaged.
+    is_idle = maintenance or node.get("maintenance") == "true"
+    yield from _resource_obstacles(status, me, vital_resources(status) if vital is None else vital, is_idle)
+
+
+def _member_obstacles(status: ElementTree.Element, node: ElementTree.Element, me: str) -> Iterator[Obstacle]:
+    """Yield the obstacles that keep all resources from `node`, a member of the cluster whose name is `me`."""
     if _attributes(status, "summary/current_dc").get("with_quorum") == "false":
         lost = ", ".join(each.get("name", "") for each in status.findall("nodes/node[@online='false']"))
         remedy = f"bring {lost or 'the other nodes'} back; or if they are off: {LEAVE_COMMAND} --force"
@@ -86,29 +93,38 @@ def find_obstacles(status: ElementTree.Element, me: str, vital: Optional[Dict[st
     if node.get("standby") == "true":
         yield Obstacle("this node is in standby", f"on {me}: {LEAVE_COMMAND}", STANDBY)
     if node.get("maintenance") == "true":
-        yield Obstacle(
-            "this node is in maintenance", f"crm_attribute --node {me} --name maintenance --delete", MAINTENANCE
-        )
+        remedy = f"crm_attribute --node {me} --name maintenance --delete"
+        yield Obstacle("this node is in maintenance", remedy, MAINTENANCE)
+
+
+def _resource_obstacles(
+    status: ElementTree.Element, me: str, vital: Dict[str, str], is_idle: bool
+) -> Iterator[Obstacle]:
+    """Yield the obstacles that keep single resources from the node `me`. vital: the group of each resource."""
     failed = barred_by_failure(status, me)
     bans = {b.get("resource", ""): b.get("id", "") for b in status.findall("bans/ban") if b.get("node") == me}
-    idle = maintenance or node.get("maintenance") == "true"
-    unmanaged = {each.get("id") for each in vip_resources(status) if each.get("managed") == "false" and not idle}
+    unmanaged = {each.get("id") for each in vip_resources(status) if each.get("managed") == "false"}
     stopped = {each.get("id") for each in vip_resources(status) if each.get("target_role", "").lower() == "stopped"}
-    for name, group in (vital_resources(status) if vital is None else vital).items():
-        change = f"crm_resource --resource {name}"
+    for name, group in vital.items():
+        unset = f"crm_resource --resource {name} --meta --delete-parameter"
         groups = (group,)
-        if name in unmanaged:
-            remedy = f"{change} --meta --delete-parameter is-managed"
-            yield Obstacle(f"{name} is not managed", remedy, MAINTENANCE, groups)
+        if name in unmanaged and not is_idle:
+            yield Obstacle(f"{name} is not managed", f"{unset} is-managed", MAINTENANCE, groups)
         if name in stopped:
-            yield Obstacle(f"{name} is to be stopped", f"{change} --meta --delete-parameter target-role", SETUP, groups)
+            yield Obstacle(f"{name} is to be stopped", f"{unset} target-role", SETUP, groups)
         if name in bans:
             yield _ban(name, bans[name], me)._replace(groups=groups)
-        if name in failed and name.startswith(SERVICE):
-            text = f"service {name[len(SERVICE) :]} has failed on this node"
-            yield Obstacle(text, f"repair it, and then: {change} --cleanup", groups=groups)
-        elif name in failed:
-            yield Obstacle(f"{name} has failed on this node", f"journalctl -t cloudvip; {change} --cleanup", "", groups)
+        if name in failed:
+            yield _failure(name)._replace(groups=groups)
+
+
+def _failure(resource: str) -> Obstacle:
+    """Return the obstacle for a resource that has failed on this node."""
+    cleanup = f"crm_resource --resource {resource} --cleanup"
+    if resource.startswith(SERVICE):
+        text = f"service {resource[len(SERVICE) :]} has failed on this node"
+        return Obstacle(text, f"repair it, and then: {cleanup}")
+    return Obstacle(f"{resource} has failed on this node", f"journalctl -t cloudvip; {cleanup}")
 
 
 def vital_resources(status: ElementTree.Element) -> Dict[str, str]:
