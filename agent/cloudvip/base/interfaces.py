@@ -13,7 +13,7 @@ import itertools
 import os
 import re
 import socket
-from typing import Callable, Collection, FrozenSet, List, NamedTuple, Optional, Sequence, Tuple
+from typing import Callable, Collection, FrozenSet, List, NamedTuple, Optional, Sequence, Set, Tuple
 
 from cloudvip.base import replies
 from cloudvip.base.clock import Clock, Deadline
@@ -284,62 +284,96 @@ def plan(desired: Sequence[VipInterface], current: KernelState) -> List[str]:
     Unwanted entries in our tables belong to an interface that has left the configuration. Its rules, routes and primary
     address are deleted, but not while it still carries a VIP that has not been released.
     """
-    lines: List[str] = []
-    routes: List[KernelRoute] = []
-    rules: List[PolicyRule] = []
+    present = [(interface, link) for interface, link in zip(desired, map(current.link, desired)) if link is not None]
     # The group is used only if the configuration also lists the interfaces that other programs configure.
     has_all = any(interface.mtu is None for interface in desired)
-    known = {current.link(interface) for interface in desired if has_all}
-    lines += [
-        f"link set dev {link.name} group {_GROUP if link in known else 'default'}"
-        for link in current.links
-        if link.group == ("default" if link in known else _GROUP)
-    ]
-    for interface in desired:
-        link = current.link(interface)
-        if link is None:
-            continue
+    grouped = {link for _interface, link in present} if has_all else set()
+    lines = _group_commands(current.links, grouped)
+    routes: List[KernelRoute] = []
+    rules: List[PolicyRule] = []
+    for interface, link in present:
         if interface.mtu:
-            if link.mtu != interface.mtu:
-                lines.append(f"link set dev {link.name} mtu {interface.mtu}")
-            if not link.up:
-                lines.append(f"link set dev {link.name} up")
-            if (interface.address, interface.prefix) not in link.addresses:
-                lines.append(f"address replace {interface.address}/{interface.prefix} dev {link.name}")
-        if interface.vips or interface.mtu:
-            routes += _routes(interface, link, current) if link.up or interface.mtu else []
-            routes += (
-                _local_ipv6_routes(interface, current.main, {each.name for each in known if each}) if has_all else []
-            )
-            rules += _rules(interface, has_all)
-    # Add routes before their rules, and delete rules first, so that no packet uses an incomplete table. "protocol
-    # kernel" keeps systemd-networkd from deleting them as foreign.
-    lines += [
-        f"route replace {'' if r.interface else 'throw '}{_route_spec(r)} protocol kernel"
-        for r in routes
-        if r not in current.routes
+            lines += _link_commands(interface, link)
+        elif not interface.vips:
+            continue
+        if link.up or interface.mtu:
+            routes += _routes(interface, link, current)
+        if has_all:
+            routes += _local_ipv6_routes(interface, current.main, {each.name for each in grouped})
+        rules += _rules(interface, has_all)
+    return lines + _additions(routes, rules, current) + _deletions(desired, routes, rules, current)
+
+
+def _group_commands(links: Sequence[KernelLink], grouped: Set[KernelLink]) -> List[str]:
+    """Return the commands that put exactly the `grouped` links into our link group. Links in other groups stay."""
+    lines = []
+    for link in links:
+        if link in grouped and link.group == "default":
+            lines.append(f"link set dev {link.name} group {_GROUP}")
+        elif link not in grouped and link.group == _GROUP:
+            lines.append(f"link set dev {link.name} group default")
+    return lines
+
+
+def _link_commands(interface: VipInterface, link: KernelLink) -> List[str]:
+    """Return the commands that give a link of our own its MTU and its primary address, and set it up."""
+    lines = []
+    if link.mtu != interface.mtu:
+        lines.append(f"link set dev {link.name} mtu {interface.mtu}")
+    if not link.up:
+        lines.append(f"link set dev {link.name} up")
+    if (interface.address, interface.prefix) not in link.addresses:
+        lines.append(f"address replace {interface.address}/{interface.prefix} dev {link.name}")
+    return lines
+
+
+def _additions(routes: Sequence[KernelRoute], rules: Sequence[PolicyRule], current: KernelState) -> List[str]:
+    """Return the commands that add the wanted routes and rules that the kernel lacks."""
+    # Add routes before their rules, so that no packet uses an incomplete table. "protocol kernel" keeps
+    # systemd-networkd from deleting them as foreign.
+    lines = [
+        f"route replace {'' if route.interface else 'throw '}{_route_spec(route)} protocol kernel"
+        for route in routes
+        if route not in current.routes
     ]
-    lines += [f"rule add {_rule_spec(r)} protocol kernel" for r in rules if r not in current.rules]
-    # VIPs are recognised by their host prefix, /32 or /128. In an owner's cluster, they are secondary addresses.
-    routed = {route.interface for route in current.routes}
-    ours = (link.addresses if link.name in routed else link.addresses - link.foreign for link in current.links)
-    held = {a for addresses in ours for a, prefix in addresses if prefix == (128 if ":" in a else 32)}
-    held = held.union(*(link.secondary for link in current.links)) - {rule.source for rule in rules}
-    in_use = {rule.table for rule in current.rules if rule.source in held}
-    in_use |= {table - _VIP_TABLE_OFFSET for table in in_use}
-    lines += [f"rule delete {_rule_spec(r)}" for r in sorted(current.rules.difference(rules)) if r.table not in in_use]
+    return lines + [f"rule add {_rule_spec(rule)} protocol kernel" for rule in rules if rule not in current.rules]
+
+
+def _deletions(
+    desired: Sequence[VipInterface], routes: Sequence[KernelRoute], rules: Sequence[PolicyRule], current: KernelState
+) -> List[str]:
+    """Return the commands that delete our rules, primary addresses and routes that are no longer wanted."""
+    in_use = _tables_of_unreleased_vips(rules, current)
+    # Delete rules first, so that no packet uses an incomplete table.
+    stale_rules = [rule for rule in sorted(current.rules.difference(rules)) if rule.table not in in_use]
+    lines = [f"rule delete {_rule_spec(rule)}" for rule in stale_rules]
     # "route replace" has already overwritten any old route with the same table and destination.
     wanted = {(route.table, route.destination) for route in routes}
     stale = [r for r in sorted(current.routes) if (r.table, r.destination) not in wanted and r.table not in in_use]
     # Delete stale primary addresses before their routes, because only the routes' source marks them as ours.
     kept = {interface.address for interface in desired}
+    stale_sources = {(route.interface, route.source) for route in stale}
     lines += [
         f"address delete {address}/{prefix} dev {link.name}"
         for link in current.links
         for address, prefix in sorted(link.addresses)
-        if address not in kept and any((r.interface, r.source) == (link.name, address) for r in stale)
+        if address not in kept and (link.name, address) in stale_sources
     ]
-    return lines + [f"route delete {_route_spec(r)}" for r in stale]
+    return lines + [f"route delete {_route_spec(route)}" for route in stale]
+
+
+def _tables_of_unreleased_vips(rules: Sequence[PolicyRule], current: KernelState) -> Set[int]:
+    """Return the routing tables of the VIPs that are still on this node, but in none of the wanted `rules`."""
+    routed = {route.interface for route in current.routes}
+    vips: Set[str] = set()
+    for link in current.links:
+        ours = link.addresses if link.name in routed else link.addresses - link.foreign
+        # VIPs are recognised by their host prefix, /32 or /128. In an owner's cluster, they are secondary addresses.
+        vips.update(address for address, prefix in ours if prefix == (128 if ":" in address else 32))
+        vips.update(link.secondary)
+    unreleased = vips - {rule.source for rule in rules}
+    tables = {rule.table for rule in current.rules if rule.source in unreleased}
+    return tables | {table - _VIP_TABLE_OFFSET for table in tables}
 
 
 def absent(desired: Sequence[VipInterface], current: KernelState) -> List[str]:

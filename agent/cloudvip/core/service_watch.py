@@ -178,23 +178,42 @@ def _judge(status: UnitStatus, record: _Record, now: float) -> Tuple[UnitConditi
     last_poll = now if record.seen_at is None else record.seen_at
     is_starting = last_poll < record.period_end
     is_adopted = record.seen_at is None and not record.period_end
-    # A person's restart resets systemd's count. Exits while nobody was watching may lie far apart.
-    if is_adopted or status.restarts < record.restarts or now - last_poll > STABLE_UPTIME:
+    # A person's restart resets systemd's count.
+    is_count_reset = status.restarts < record.restarts
+    # Exits while nobody was watching may lie far apart.
+    was_unwatched = now - last_poll > STABLE_UPTIME
+    if is_adopted or is_count_reset or was_unwatched:
         record = record._replace(exits=status.restarts, needs=0)
-    new = max(0, status.restarts + status.awaits_restart - record.exits)
+    new_exits = max(0, status.restarts + status.awaits_restart - record.exits)
     tolerates_exit = is_starting or not record.needs
-    queued_at = (now if record.queued_at is None else record.queued_at) if status.is_queued else None
-    record = _after_exit(record, last_poll) if new else record
-    record = record._replace(restarts=status.restarts, exits=record.exits + new, seen_at=now, queued_at=queued_at)
-    if new and not (is_starting or (tolerates_exit and new == 1)):
+    tolerated_exits = 1 if tolerates_exit else 0
+    queued_at = _queued_since(status, record, now)
+    if new_exits:
+        record = _after_exit(record, last_poll)
+    record = record._replace(restarts=status.restarts, exits=record.exits + new_exits, seen_at=now, queued_at=queued_at)
+    if new_exits > tolerated_exits and not is_starting:
         return UnitCondition.UNSTABLE, record
-    if status.state in RUNNING:
-        return UnitCondition.UP, record._replace(needs=0) if now - status.active_since >= record.needs else record
+    if status.state not in RUNNING:
+        return _condition_while_down(status, record, now, tolerates_exit), record
+    if now - status.active_since >= record.needs:
+        record = record._replace(needs=0)
+    return UnitCondition.UP, record
+
+
+def _queued_since(status: UnitStatus, record: _Record, now: float) -> Optional[float]:
+    """Return since when the unit's start has waited for another unit, or None if it does not wait."""
+    if not status.is_queued:
+        return None
+    return now if record.queued_at is None else record.queued_at
+
+
+def _condition_while_down(status: UnitStatus, record: _Record, now: float, tolerates_exit: bool) -> UnitCondition:
+    """Return the condition of a unit that is not running."""
     if status.is_changing:
         is_stuck = status.state == "activating" and 0 < status.changed_at < now - _LONGEST_START
-        return UnitCondition.STUCK if is_stuck else UnitCondition.CHANGING, record
+        return UnitCondition.STUCK if is_stuck else UnitCondition.CHANGING
     if not tolerates_exit:
-        return UnitCondition.UNSTABLE, record
+        return UnitCondition.UNSTABLE
     # A unit also stays inactive if one of its conditions or required units fails.
     has_run = status.state == "inactive" and record.worked_for is not None
-    return UnitCondition.EXITED if has_run else UnitCondition.FAILED, record
+    return UnitCondition.EXITED if has_run else UnitCondition.FAILED

@@ -5,7 +5,7 @@ import contextlib
 import os
 import re
 from ipaddress import IPv4Network
-from typing import Any, Iterable, List, Mapping, Optional, Sequence, Set
+from typing import Any, Iterable, List, Mapping, Optional, Sequence, Set, Tuple
 
 from cloudvip.base import nftables, process
 from cloudvip.base.model import Vip
@@ -152,6 +152,42 @@ def _put_table(
     """
     ip = mover.netdev
     isolated = _isolated(mover, routing, interfaces)
+    chains, policies = _wanted_chains_and_policies(mover, routing, interfaces, isolated)
+    table = rules.table(chains)
+    loaded = mover.state.read(_LOADED) or {}
+    lasting = rules.chains_of(routing, interfaces, isolated, False)
+    generation = nftables.generation()
+    listed = _listed_before_loading(loaded)
+    is_as_loaded = listed == loaded.get("listed")
+    has_same_table = table == loaded.get("table")
+    has_same_lasting = lasting == loaded.get("lasting")
+    is_in_force = bool(listed) and is_as_loaded and has_same_lasting
+    is_up_to_date = is_in_force and has_same_table
+    done = []
+    if (table or listed) and not is_up_to_date:
+        if loaded and not has_same_table:
+            done += gate.put(ip, policies & gate.read(ip))
+        if loaded and not has_same_lasting:
+            done += _withdraw_routes(mover, routing, lost)
+        try:
+            _change(chains, table, listed if is_as_loaded else "")
+        except process.ProcessError:
+            if not is_in_force:
+                gate.put(ip, policies)
+            raise
+        done.append(f"nft {'replace' if table else 'delete'} table {rules.TABLE}")
+        _record_loaded(mover, chains, table, lasting, isolated)
+    elif is_in_force and generation != loaded.get("generation"):
+        # A full /run costs only the shortcut.
+        with contextlib.suppress(OSError):
+            mover.state.write(_LOADED, {**loaded, "generation": generation})
+    return done + gate.put(ip, policies) + migrations.remove_rules(ip)
+
+
+def _wanted_chains_and_policies(
+    mover: Mover, routing: Routing, interfaces: Sequence[Interface], isolated: Sequence[Vip]
+) -> Tuple[Chains, Set[gate.XfrmPolicy]]:
+    """Return the chains that the table should have, and the XFRM policies that the gate should have."""
     is_waiting = routing.sync is not None and not is_settled(mover, claimed_name(mover, routing.sync.group))
     # has_table() does not require the exemption, the clamp or the log, so that a table without them moves no group.
     chains = rules.exempt_ipsec(rules.chains_of(routing, interfaces, isolated, is_waiting))
@@ -159,47 +195,38 @@ def _put_table(
         chains.update(rules.clamping(routing, interfaces))
     if chains and routing.logs_drops:
         chains = with_log(chains, routing, interfaces)
-    wanted: Set[gate.XfrmPolicy] = set()
-    if (isolated or routing.is_gated) and not migrations.is_service_running(mover.state):
-        chains.update(rules.gate_chains(routing.snat_addresses))
-        wanted = gate.policies(routing.snat_addresses)
-    table = rules.table(chains)
-    loaded = mover.state.read(_LOADED) or {}
-    common = rules.chains_of(routing, interfaces, isolated, False)
-    listed = ""
-    generation = nftables.generation()
+    has_gate = (isolated or routing.is_gated) and not migrations.is_service_running(mover.state)
+    if not has_gate:
+        return chains, set()
+    chains.update(rules.gate_chains(routing.snat_addresses))
+    return chains, gate.policies(routing.snat_addresses)
+
+
+def _listed_before_loading(loaded: Mapping[str, Any]) -> str:
+    """Return the listing of the kernel's table. If nft fails, raise ProcessError only if a table has been loaded."""
     try:
-        listed = _listed(loaded)
+        return _listed(loaded)
     except process.ProcessError:
-        # If nft cannot list the table, assume that a table loaded earlier is intact. Otherwise load it or fail closed.
+        # Assume that a table loaded earlier is intact. Without one, the caller loads the table or fails closed.
         if loaded:
             raise
-    is_in_force = bool(listed) and (common, listed) == (loaded.get("lasting"), loaded.get("listed"))
-    done = []
-    if (table or listed) and not (is_in_force and table == loaded.get("table")):
-        if loaded and table != loaded.get("table"):
-            done += gate.put(ip, wanted & gate.read(ip))
-        if loaded and common != loaded.get("lasting"):
-            done += _withdraw_routes(mover, routing, lost)
-        try:
-            _change(chains, table, listed if listed == loaded.get("listed") else "")
-        except process.ProcessError:
-            if not is_in_force:
-                gate.put(ip, wanted)
-            raise
-        done.append(f"nft {'replace' if table else 'delete'} table {rules.TABLE}")
-        loaded = {"table": table, "listed": None, "isolated": [vip.to_json() for vip in isolated], "lasting": common}
-        loaded["generation"] = nftables.generation()
-        with contextlib.suppress(process.ProcessError):
-            listed = _listed(loaded)
-            # A firewall that is being restarted may already have replaced the table with a saved one.
-            loaded["listed"] = listed if rules.signature(chains) in listed else ""
-        mover.state.write(_LOADED, loaded)
-    elif is_in_force and generation != loaded.get("generation"):
-        # A full /run costs only the shortcut.
-        with contextlib.suppress(OSError):
-            mover.state.write(_LOADED, {**loaded, "generation": generation})
-    return done + gate.put(ip, wanted) + migrations.remove_rules(ip)
+        return ""
+
+
+def _record_loaded(mover: Mover, chains: Chains, table: str, lasting: Chains, isolated: Sequence[Vip]) -> None:
+    """Store the table that has just been loaded, with its listing, against which later changes are detected."""
+    loaded = {
+        "table": table,
+        "listed": None,
+        "isolated": [vip.to_json() for vip in isolated],
+        "lasting": lasting,
+        "generation": nftables.generation(),
+    }
+    with contextlib.suppress(process.ProcessError):
+        listed = _listed(loaded)
+        # A firewall that is being restarted may already have replaced the table with a saved one.
+        loaded["listed"] = listed if rules.signature(chains) in listed else ""
+    mover.state.write(_LOADED, loaded)
 
 
 def _change(chains: Chains, table: str, intact: str) -> None:
