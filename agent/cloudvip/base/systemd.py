@@ -5,7 +5,7 @@ import contextlib
 import os
 import re
 import time
-from typing import Callable, NamedTuple, Sequence
+from typing import Callable, Dict, List, NamedTuple, Sequence, Tuple
 
 from cloudvip.base import process
 
@@ -48,9 +48,32 @@ def systemctl(arguments: Sequence[str], seconds: float) -> bytes:
     return process.run(["systemctl", *arguments], timeout=seconds)
 
 
+def show_values(names: str, units: Sequence[str], seconds: float, run: Systemctl = systemctl) -> List[str]:
+    """Return the words in the values of the units' properties, without the properties' names. Raises ProcessError.
+
+    names: the properties, separated by commas. Without a unit, they are those of systemd itself.
+    """
+    return run(["show", "--property=" + names, "--value", *units], seconds).decode("ascii", "replace").split()
+
+
+def parse_properties(shown: str) -> List[Tuple[str, str]]:
+    """Parse the output of `systemctl show` for one unit into names and values. A name such as ExecStart may repeat."""
+    return re.findall(r"(?m)^(\w+)=(.*)", shown)
+
+
+def properties_of_units(shown: bytes) -> List[Dict[str, str]]:
+    """Parse the output of `systemctl show` into the properties of each unit. Empty output gives one empty entry."""
+    return [dict(parse_properties(block)) for block in os.fsdecode(shown).split("\n\n")]
+
+
+def properties_of_unit(shown: bytes) -> Dict[str, str]:
+    """Parse the output of `systemctl show` for one unit."""
+    return dict(parse_properties(os.fsdecode(shown)))
+
+
 def is_shutting_down() -> bool:
     """Return whether the node is shutting down. Raises ProcessError."""
-    return systemctl(["show", "--property=SystemState", "--value"], 10.0).strip() == b"stopping"
+    return show_values("SystemState", (), 10.0) == ["stopping"]
 
 
 def notify(state: str) -> None:
@@ -135,15 +158,16 @@ class Unit:
 
     def active_state(self) -> str:
         """Return the unit's current ActiveState. Raises ProcessError."""
-        shown = self._run(["show", "--property=ActiveState", "--value", self.name], self.seconds_left())
-        return shown.decode("utf-8", "replace").strip()
+        return self._value("ActiveState")
+
+    def _value(self, name: str) -> str:
+        return " ".join(show_values(name, [self.name], self.seconds_left(), self._run))
 
     def status(self) -> UnitStatus:
         """Query systemd once. Raises ProcessError."""
         numbers = ("NRestarts", "ActiveEnterTimestampMonotonic", "StateChangeTimestampMonotonic")
         names = ",".join(("ActiveState", "SubState", "Job", "TimeoutStartUSec", *numbers))
-        shown = self._run(["show", "--property=" + names, self.name], self.seconds_left()).decode("utf-8", "replace")
-        values = dict(line.split("=", 1) for line in shown.splitlines() if "=" in line)
+        values = properties_of_unit(self._run(["show", "--property=" + names, self.name], self.seconds_left()))
         if "ActiveState" not in values:
             raise process.ProcessError(f"systemctl does not show the state of {self.name}")
         restarts, active_since, changed_at = (int(values.get(name) or 0) for name in numbers)
@@ -165,10 +189,7 @@ class Unit:
 
     def started(self) -> float:
         """Return when the unit last became active, in seconds of the monotonic clock. Raises ProcessError."""
-        shown = self._run(
-            ["show", "--property=ActiveEnterTimestampMonotonic", "--value", self.name], self.seconds_left()
-        )
-        text = shown.strip() or b"0"
+        text = self._value("ActiveEnterTimestampMonotonic") or "0"
         if not text.isdigit():
             raise process.ProcessError(f"systemctl does not say when {self.name} has started")
         return int(text) / 1e6

@@ -14,7 +14,7 @@ from cloudvip.base.config import Config
 from cloudvip.base.link_loss import link_loss
 from cloudvip.base.link_snapshot import LinkSnapshot, replay, restore, take_snapshot
 from cloudvip.base.netdev import NetdevError
-from cloudvip.base.systemd import systemctl
+from cloudvip.base.systemd import properties_of_unit, systemctl
 from cloudvip.cli.handlers import Invocation
 from cloudvip.core.mover import Mover
 from cloudvip.engines.registry import active_engine
@@ -72,8 +72,8 @@ def _problems(mover: Mover, config: Config, snapshot: LinkSnapshot) -> List[str]
 
 
 def _unit() -> Dict[str, str]:
-    shown = systemctl(["show", "--property=LoadState,ExecMainStartTimestampMonotonic", UNIT], _ARMING).decode()
-    return {key: value for key, _equals, value in (line.partition("=") for line in shown.splitlines())}
+    shown = systemctl(["show", "--property=LoadState,ExecMainStartTimestampMonotonic", UNIT], _ARMING)
+    return properties_of_unit(shown)
 
 
 def _arm(interface: str, seconds: float, clock: Clock) -> float:

@@ -8,9 +8,9 @@ so before it tests that unit's conditions.
 import glob
 import os
 import re
-from typing import Dict, Iterable, Iterator, List, Set, Tuple
+from typing import Iterable, Iterator, List, Set, Tuple
 
-from cloudvip.base.systemd import systemctl
+from cloudvip.base.systemd import properties_of_units, systemctl
 from cloudvip.core.disks import Disk, read_table, read_text
 
 FSTAB = "/etc/fstab"
@@ -75,8 +75,7 @@ def _fstab_dependencies(fstab: Iterable[Disk]) -> Iterator[_Dependency]:
 
 def _systemd_dependencies(names: Set[str]) -> Iterator[_Dependency]:
     shown = systemctl(["show", "--all", "--property=Id," + _PULLS, "--", *_WITHOUT_FILE, *sorted(names)], _SECONDS)
-    for block in os.fsdecode(shown).split("\n\n"):
-        values: Dict[str, str] = dict(re.findall(r"(?m)^(\w+)=(.*)", block))
+    for values in properties_of_units(shown):
         name = values.pop("Id", "")
         # Newer versions of systemd quote a word with a space or a backslash.
         words = re.findall(r'"([^"]*)"|(\S+)', " ".join(values.values()))

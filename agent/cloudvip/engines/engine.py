@@ -9,6 +9,7 @@ from cloudvip.base.config import Config
 from cloudvip.base.findings import Finding
 from cloudvip.base.link_loss import LinkLoss
 from cloudvip.base.process import ProcessError
+from cloudvip.base.systemd import show_values
 from cloudvip.clouds.driver import NodeView
 from cloudvip.core.maintenance import LEAVE_COMMAND
 from cloudvip.core.mover import Mover
@@ -211,8 +212,7 @@ def disabled_by_hand(unit: str) -> Optional[Obstacle]:
 
 def unit_property(name: str, *units: str) -> List[str]:
     """Return the value of a systemd property for each unit. Raises ProcessError."""
-    shown = process.run(["systemctl", "show", "--property=" + name, "--value", *units], timeout=_SECONDS)
-    return shown.decode("ascii", "replace").split()
+    return show_values(name, units, _SECONDS)
 
 
 def is_active(unit: str) -> bool:

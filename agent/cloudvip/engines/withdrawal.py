@@ -4,7 +4,7 @@
 import abc
 from typing import NamedTuple, Sequence
 
-from cloudvip.base.systemd import RUNNING, systemctl
+from cloudvip.base.systemd import RUNNING, show_values, systemctl
 
 # Timeout for starting or stopping an engine's units, in seconds. corosync waits for the network when it starts, and an
 # engine waits for its groups when it stops.
@@ -57,8 +57,8 @@ class Withdrawal(abc.ABC):
 
     def is_restored(self) -> bool:
         """Return whether resume() has nothing left to do: the engine's units are all enabled and running."""
-        shown = systemctl(["show", "--property=ActiveState,UnitFileState", "--value", *self.units], UNIT_SECONDS)
-        return set(shown.decode("ascii", "replace").split()) <= {*RUNNING, "enabled", "static"}
+        states = show_values("ActiveState,UnitFileState", self.units, UNIT_SECONDS)
+        return set(states) <= {*RUNNING, "enabled", "static"}
 
     def lacks_quorum(self) -> bool:
         """Return whether the running engine starts no group because too many nodes are missing."""

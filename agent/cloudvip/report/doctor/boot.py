@@ -12,7 +12,7 @@ from typing import Iterator, List, Sequence
 
 from cloudvip.base import process
 from cloudvip.base.findings import PLAYBOOK, Finding, defect, untested
-from cloudvip.base.systemd import systemctl, unit_of_process
+from cloudvip.base.systemd import show_values, unit_of_process
 from cloudvip.engines.registry import ENGINES
 from cloudvip.report.doctor.node import ExaminedNode
 
@@ -75,6 +75,6 @@ def examine_elector(node: ExaminedNode) -> Iterator[Finding]:
             shown = process.run(["ss", "-Hltnp", f"sport = :{port}"]).decode("utf-8", "replace")
             units = set(map(unit_of_process, re.findall(r"pid=(\d+)", shown)))
             node.elector_unit = unit = units.pop() if len(units) == 1 else ""
-            query = ["show", "--property=UnitFileState,WantedBy,RequiredBy,TriggeredBy", "--value", unit + ".service"]
-            if unit and systemctl(query, _SECONDS).split() == [b"disabled"]:
+            starters = "UnitFileState,WantedBy,RequiredBy,TriggeredBy"
+            if unit and show_values(starters, [unit + ".service"], _SECONDS) == ["disabled"]:
                 yield defect("elector", f"{unit} would not start after a reboot", f"systemctl enable {unit}")

@@ -8,7 +8,7 @@ from typing import Any, Dict, Iterator, List, Sequence
 from cloudvip.base.config import ConfigError, read
 from cloudvip.base.findings import PLAYBOOK, Finding, defect, ok
 from cloudvip.base.process import ProcessError, has_user
-from cloudvip.base.systemd import RUNNING, systemctl
+from cloudvip.base.systemd import RUNNING, properties_of_units, systemctl
 from cloudvip.engines.engine import STANDBY
 from cloudvip.engines.registry import ENGINES
 from cloudvip.report.doctor import kernel_settings
@@ -63,8 +63,7 @@ def _file(path: str, digests: Sequence[str]) -> Iterator[Finding]:
 
 def _units(units: Sequence[str]) -> Iterator[Finding]:
     shown = systemctl(["show", "--property=ActiveState,UnitFileState,Job", "--", *units], _SECONDS)
-    for unit, block in zip(units, shown.decode("utf-8", "replace").split("\n\n")):
-        state = dict(line.partition("=")[::2] for line in block.splitlines())
+    for unit, state in zip(units, properties_of_units(shown)):
         at_boot = state.get("UnitFileState", "")
         if not at_boot:
             yield defect(unit, "is missing", PLAYBOOK)
