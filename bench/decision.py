@@ -10,7 +10,7 @@ from functools import partial
 from pathlib import Path
 
 from bench.measures import turns
-from bench.provisioning import BASELINE, Site
+from bench.provisioning import BASELINE, RELEASE_BUDGET, Site
 from bench.rig import BenchError
 from bench.stats import Measure, Series
 
@@ -63,8 +63,8 @@ def takeovers(before: Site, now: Site, repetitions: int) -> list[Measure]:
     claims = Series(tuple(ours), "ms"), Series(tuple(theirs), "ms")
     monitors = Series(tuple(our_cpu), "ms"), Series(tuple(their_cpu), "ms")
     return [
-        Measure("takeover of three VIPs", BASELINE, *claims, 1.1),
-        Measure("CPU of a monitor", BASELINE, *monitors, 1.2),
+        Measure("takeover of three VIPs", BASELINE, *claims, RELEASE_BUDGET),
+        Measure("CPU of a monitor", BASELINE, *monitors, RELEASE_BUDGET),
     ]
 
 
@@ -88,7 +88,7 @@ def failovers(before: Site, now: Site, repetitions: int) -> list[Measure]:
     ours: list[float] = []
     turns(repetitions, lambda: theirs.append(cut_power(before)), lambda: ours.append(cut_power(now)))
     outages = Series(tuple(ours), "ms"), Series(tuple(theirs), "ms")
-    return [Measure("outage when the holder was the coordinator", BASELINE, *outages, 1.15)]
+    return [Measure("outage when the holder was the coordinator", BASELINE, *outages, RELEASE_BUDGET)]
 
 
 def _holder(site: Site) -> str:
@@ -133,5 +133,5 @@ def engines(before: Site, now: Site, repetitions: int) -> list[Measure]:
                 for site in (now, before) if number % 2 else (before, now):
                     took[site].append(trial(site, number / repetitions))
             ours, theirs = (Series(tuple(each), "ms") for each in took.values())
-            found.append(Measure(f"{name}, {engine}", BASELINE, ours, theirs, 1.1))
+            found.append(Measure(f"{name}, {engine}", BASELINE, ours, theirs, RELEASE_BUDGET))
     return found

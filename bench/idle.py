@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from bench.measures import turns
-from bench.provisioning import BASELINE, earlier_release
+from bench.provisioning import BASELINE, RELEASE_BUDGET, earlier_release
 from bench.rig import COMMAND, ROOT, host
 from bench.stats import Measure, Series, Unit
 
@@ -20,8 +20,6 @@ _NODES = ("vr1", "vr2", "vr3")
 _WATCHED = "300"
 # Seconds in which a node calms down after the playbook's run.
 _SETTLING = "90"
-# The most CPU time, as a multiple of that of the previous release.
-_CPU_BUDGET = 1.1
 _DOCTORS = 10
 _PROCESSES = 100
 _LINES = 200
@@ -75,7 +73,7 @@ def _total(usage: Usage, key: str, unit: Unit, of_engine: bool = False) -> Serie
 
 def _share(title: str, ours: Usage, theirs: Usage) -> Measure:
     cpu, cpu_before = (_total(usage, "percent", "%") for usage in (ours, theirs))
-    return Measure(f"{title}: share of a core", BASELINE, cpu, cpu_before, _CPU_BUDGET)
+    return Measure(f"{title}: share of a core", BASELINE, cpu, cpu_before, RELEASE_BUDGET)
 
 
 def _measures(title: str, is_standby: bool, ours: Usage, theirs: Usage) -> Iterator[Measure]:
@@ -101,7 +99,7 @@ def _doctors(title: str, now: _Routers, before: _Routers) -> Measure:
     theirs: list[float] = []
     turns(_DOCTORS, lambda: ours.append(now.doctor()), lambda: theirs.append(before.doctor()))
     series = Series(tuple(ours), "ms"), Series(tuple(theirs), "ms")
-    return Measure(f"CPU of doctor, {title}", BASELINE, *series, _CPU_BUDGET)
+    return Measure(f"CPU of doctor, {title}", BASELINE, *series, RELEASE_BUDGET)
 
 
 def _compare(engine: str, now: _Routers, before: _Routers, pool: ThreadPoolExecutor) -> Iterator[Measure]:

@@ -15,13 +15,11 @@ from typing import NamedTuple, TypeVar
 import yaml
 
 from bench.idle import ENGINE_UNITS
-from bench.provisioning import earlier_release
+from bench.provisioning import BASELINE, earlier_release
 from bench.rig import CACHE, COMMAND, ROOT, BenchError, host, new_lab
 from bench.stats import Measure, Series, Unit
 
 T = TypeVar("T")
-_RELEASE = "3bb9b85a"
-_BASELINE = "release 0.8.0"
 _NODES = ("vr1", "vr2")
 _ROUTES = 500_000
 _PAIRS = 20
@@ -150,21 +148,21 @@ def measures(engine: str, ours: dict[str, Trial], theirs: dict[str, Trial]) -> I
             before = theirs[load].costs[role]
             cpu = one(cost.percent, "%")
             memory = one(cost.megabytes, "MB")
-            yield Measure(f"{title}: share of a core", _BASELINE, cpu, one(before.percent, "%"), None)
+            yield Measure(f"{title}: share of a core", BASELINE, cpu, one(before.percent, "%"), None)
             if load == _WITH_PAIRS:
                 yield Measure("  the same", "", cpu, None, 5)
             if load == _WITH_ROUTES:
                 yield Measure("  the same", "an idle node", cpu, one(idle.percent, "%"), 2)
-            yield Measure(f"{title}: peak memory", _BASELINE, memory, one(before.megabytes, "MB"), None)
+            yield Measure(f"{title}: peak memory", BASELINE, memory, one(before.megabytes, "MB"), None)
             if load == _WITH_ROUTES:
                 yield Measure("  the same", "an idle node", memory, one(idle.megabytes, "MB"), 2)
         outage = one(trial.outage, "ms")
         yield Measure(
-            f"{load}, {engine}: outage of a lost link", _BASELINE, outage, one(theirs[load].outage, "ms"), None
+            f"{load}, {engine}: outage of a lost link", BASELINE, outage, one(theirs[load].outage, "ms"), None
         )
         yield Measure("  the same", "", outage, None, _PATIENCE * 1000 / 4)
 
 
 def load(engine: str) -> list[Measure]:
     """Try the loads with this version, and then with the earlier release. Raises BenchError."""
-    return list(measures(engine, trials(ROOT, engine), trials(earlier_release(_RELEASE), engine)))
+    return list(measures(engine, trials(ROOT, engine), trials(earlier_release(), engine)))

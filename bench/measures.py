@@ -31,6 +31,8 @@ _INSTALLED = (
     "/etc/systemd/system/cloudvip-token.*",
 )  # fmt: skip
 _PACKAGES = ("python3", "openssl", "iproute2")
+# The engines' own programs are on every node that has the engine. Their dependencies are not exempt.
+_ENGINE_PACKAGES = {"corosync", "keepalived", "pacemaker", "pacemaker-cli-utils"}
 
 
 @dataclass(frozen=True)
@@ -209,7 +211,7 @@ def size(rig: Rig) -> Measure:
 def packages(rig: Rig) -> tuple[Measure, list[str]]:
     """Count and list the unexpected Debian packages whose files cloudvip's node agent uses.
 
-    Expected are those in _PACKAGES, Debian's essential packages, and the dependencies of both.
+    Expected are those in _PACKAGES, Debian's essential packages, the dependencies of both, and the engine's programs.
     """
     ocf = {**OCF_ENVIRONMENT, "OCF_RESKEY_group": "one", "OCF_RESKEY_CRM_meta_timeout": "60000"}
     files: set[str] = set()
@@ -231,8 +233,8 @@ def packages(rig: Rig) -> tuple[Measure, list[str]]:
         known[name] = parse_depends(depends)
         if essential == "yes":
             roots.add(name)
-    beyond = sorted(owners - required(known, roots))
-    name = f"packages beyond {', '.join(_PACKAGES)}"
+    beyond = sorted(owners - required(known, roots) - _ENGINE_PACKAGES)
+    name = f"packages beyond {', '.join(_PACKAGES)} and the engine"
     return Measure(name, "", Series((float(len(beyond)),), "packages"), None, 0), beyond
 
 

@@ -19,8 +19,8 @@ from bench.stats import Measure, Series
 
 _RELEASE = "978522ec"
 BASELINE = "release 0.9.0"
-# Two runs of the same playbook differ by up to a fifth.
-_BUDGET = 1.2
+# The budget of every comparison with that release: a tenth more.
+RELEASE_BUDGET = 1.1
 _INVENTORY = "inventory/lab"
 _VIPS = [
     {"name": "transit", "address": "172.20.136.140", "prefix": 28},
@@ -112,13 +112,13 @@ class Site:
         return self.lab("exec", node, "--", "sh", "-c", command).strip()
 
 
-def earlier_release(commit: str = _RELEASE) -> Path:
-    """Return a checkout of an earlier release. Raises BenchError."""
-    checkout = CACHE / f"release-{commit}"
+def earlier_release() -> Path:
+    """Return a checkout of the release with which this version is compared. Raises BenchError."""
+    checkout = CACHE / f"release-{_RELEASE}"
     if not checkout.exists():
-        archive = subprocess.run(["git", "archive", commit], cwd=ROOT, capture_output=True, check=False)
+        archive = subprocess.run(["git", "archive", _RELEASE], cwd=ROOT, capture_output=True, check=False)
         if archive.returncode != 0:
-            raise BenchError(f"The earlier release, commit {commit}, is not in this clone: {archive.stderr.decode()}")
+            raise BenchError(f"The earlier release, commit {_RELEASE}, is not in this clone: {archive.stderr.decode()}")
         partial = checkout.with_suffix(".partial")
         shutil.rmtree(partial, ignore_errors=True)
         partial.mkdir(parents=True)
@@ -159,9 +159,9 @@ def provisioning(before: Site, now: Site, repetitions: int) -> list[Measure]:
     cpu = [Series(tuple(run.cpu for run in took["idle", site]), "s") for site in (now, before)]
     added = wall("a VIP added by vips.yml")[0]
     return [
-        against_release("run with nothing to do", wall("idle"), _BUDGET),
+        against_release("run with nothing to do", wall("idle"), RELEASE_BUDGET),
         against_release("the same, controller's CPU", cpu, None),
-        *(against_release(name, wall(name), _BUDGET) for name, _playbook, _vips in _CHANGES),
+        *(against_release(name, wall(name), RELEASE_BUDGET) for name, _playbook, _vips in _CHANGES),
         Measure(
             "a VIP added by vips.yml", "pcs on a node, without the cloud", added, Series(tuple(by_hand), "s"), None
         ),

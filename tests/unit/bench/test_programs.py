@@ -9,7 +9,7 @@ import sys
 
 import pytest
 
-from bench import answers
+from bench import answers, usage
 from bench.rig import ROOT
 
 
@@ -65,3 +65,15 @@ def test_recorded_ssh_output_is_replayed_in_order_with_the_host_names_and_checks
         f'{new}\n{{"web003n1": "172.22.136.131 02:02:17:aa:bb:cc"}}',
     )
     assert ask("python3") == (4, f'{{"/etc/name": {{"sha256": "{third}"}}}}')
+
+
+def test_the_cpu_time_of_a_unit_that_restarts_is_the_sum_of_its_runs():
+    first = {("cloudvip-router", 1): 50.0, ("pacemaker", 2): 20.0, ("monitors", 300): 8.0}
+    latest = {
+        ("cloudvip-router", 1): 51.0,
+        ("cloudvip-router", 3): 0.5,
+        ("pacemaker", 2): 23.0,
+        ("monitors", 300): 10.0,
+    }
+
+    assert usage.cpu_seconds(first, latest) == {"cloudvip-router": 1.5, "pacemaker": 1.0, "monitors": 2.0}
