@@ -20,8 +20,12 @@ from cloudvip_check_trial import dependencies, script_permissions
 
 # A unit has this drop-in once the cluster manages it.
 _DROP_IN = "/etc/systemd/system/{}.service.d/50-cloudvip.conf"
-# Timeouts in seconds: for a systemctl query, for a service to stop or start, and for the engine's next check of it.
-_QUERY_SECONDS, _TRANSITION_SECONDS, _MONITOR_SECONDS = 10.0, 3600.0, 45.0
+# Timeout of a systemctl query.
+_QUERY_SECONDS = 10.0
+# How long a service may take to stop or start.
+_TRANSITION_SECONDS = 3600.0
+# How long to wait for the engine's next check of a service.
+_MONITOR_SECONDS = 45.0
 
 ERRORS = (ConfigError, ProcessError, OSError)
 
@@ -144,7 +148,8 @@ class CheckTrial:
             time.sleep(CHECK_PAUSE)
 
     def _try_by_engine(self, service: Mapping[str, Any]) -> str:
-        name, check = service["unit"] + ".service", service["check"]
+        name = service["unit"] + ".service"
+        check = service["check"]
         self._state.remove(service_check.RESULT + name)
         self._state.write(service_check.CANDIDATE + name, check)
         try:
@@ -160,7 +165,9 @@ class CheckTrial:
         """
         check = service["check"]
         timeout = check["start_period"] + _MONITOR_SECONDS
-        end, latest, reason = time.monotonic() + timeout, time.monotonic() + _TRANSITION_SECONDS, ""
+        end = time.monotonic() + timeout
+        latest = time.monotonic() + _TRANSITION_SECONDS
+        reason = ""
         while time.monotonic() < end:
             result = self._state.read(file)
             if result and result["check"] == check:

@@ -356,7 +356,8 @@ def route_rule(data: Any) -> RouteRule:
         raise invalid("A route rule must be an object.")
     if data.get("destinationType") not in (None, "CIDR_BLOCK"):
         raise invalid("The attribute destinationType must be CIDR_BLOCK.")
-    target, destination = typed(data, "networkEntityId", str), typed(data, "destination", str)
+    target = typed(data, "networkEntityId", str)
+    destination = typed(data, "destination", str)
     if not target or not destination:
         raise invalid("A route rule needs networkEntityId and destination.")
     try:

@@ -6,7 +6,7 @@ from typing import Dict, List, NamedTuple, Optional, Sequence
 from cloudvip.base.config import Reader
 from cloudvip.base.process import ProcessError
 from cloudvip.base.state import State
-from cloudvip.base.systemd import RUNNING, Systemctl, systemctl
+from cloudvip.base.systemd import RUNNING, Systemctl, properties_of_unit, systemctl
 from cloudvip.core.disks import Disk
 from cloudvip.core.service_check import last_failure
 from cloudvip.core.service_watch import is_unproved, is_watched
@@ -68,7 +68,7 @@ def service_states(file: Reader, group: str, run: Systemctl = systemctl) -> Dict
         except ProcessError as error:
             found[service.unit] = f"unknown: {error}"
             continue
-        properties = dict(line.split("=", 1) for line in shown.decode("utf-8", "replace").splitlines() if "=" in line)
+        properties = properties_of_unit(shown)
         loaded = properties.get("LoadState", "")
         found[service.unit] = properties.get("ActiveState", "") if loaded == "loaded" else loaded
         failure = last_failure(State(), service.unit) if found[service.unit] in RUNNING else ""
