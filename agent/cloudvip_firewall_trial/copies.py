@@ -17,7 +17,7 @@ from cloudvip.base.netcopy.packets import Packet, family_of
 from cloudvip.base.netcopy.sets import NftSet
 from cloudvip.base.netcopy.snapshot import Snapshot
 from cloudvip.base.netcopy.tables import Table
-from cloudvip.base.netcopy.trace import Decision, Step
+from cloudvip.base.netcopy.trace import ChainDecision, ChainStep
 from cloudvip.base.netcopy.trial import Copy, Trial, copying
 from cloudvip_firewall_trial.rules import BaseChain
 
@@ -26,7 +26,7 @@ _MADE_UP = {4: ipaddress.ip_address("198.19.0.0"), 16: ipaddress.ip_address("200
 _Set = TypeVar("_Set", NftSet, IpSet)
 
 
-class Probe(NamedTuple):
+class TrialProbe(NamedTuple):
     """The first packet of a connection. incoming, outgoing: interfaces, or NODE where the node is its end."""
 
     source: str
@@ -76,8 +76,8 @@ class Copies:
         return self._without_empty_sets(found, [])[0]
 
     def decide(
-        self, base: BaseChain, probes: Iterable[Probe], skipped: AbstractSet[Step] = frozenset()
-    ) -> Dict[Probe, Decision]:
+        self, base: BaseChain, probes: Iterable[TrialProbe], skipped: AbstractSet[ChainStep] = frozenset()
+    ) -> Dict[TrialProbe, ChainDecision]:
         """Return the decision that each probe would get as the first packet, with some rules emptied.
 
         Limits, and rules that ban a scanner, act on later packets. So a refusal counts only if all probes before it
@@ -85,7 +85,7 @@ class Copies:
         """
         table = base.variant(skipped)
         pending = list(dict.fromkeys(probes))
-        found: Dict[Probe, Decision] = {}
+        found: Dict[TrialProbe, ChainDecision] = {}
         while pending:
             decisions = self.in_sequence(base, table, pending)
             found.update(zip(pending, decisions))
@@ -95,12 +95,12 @@ class Copies:
             pending = sorted(refused, key=lambda each: found[each].path)
         return found
 
-    def in_sequence(self, base: BaseChain, table: Table, probes: Sequence[Probe]) -> List[Decision]:
+    def in_sequence(self, base: BaseChain, table: Table, probes: Sequence[TrialProbe]) -> List[ChainDecision]:
         """Return the decisions about probes that follow each other through one fresh copy of a variant."""
         trial = Trial(self._empty._replace(tables=[table], ipsets=list(base.ipsets)), self._deadline)
         links = {link.name: link for link in self.network.links}
 
-        def send_all(copy: Copy) -> List[Decision]:
+        def send_all(copy: Copy) -> List[ChainDecision]:
             routes: Dict[str, str] = {}
             decisions = []
             for probe in probes:

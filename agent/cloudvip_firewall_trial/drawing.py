@@ -9,7 +9,7 @@ from cloudvip.base.netcopy.fates import NODE
 from cloudvip.base.netcopy.network import Network
 from cloudvip.base.netcopy.packets import TCP, UDP, family_of
 from cloudvip.base.netcopy.traffic import hosts
-from cloudvip_firewall_trial.copies import Probe
+from cloudvip_firewall_trial.copies import TrialProbe
 from cloudvip_firewall_trial.needs import SPARE_LINK, Need
 from cloudvip_firewall_trial.obstacles import EVERYONE, Obstacles
 from cloudvip_firewall_trial.rules import Values, evenly
@@ -20,7 +20,7 @@ _MOST_PROBES = 600
 _OF_EACH_RULE = 6
 
 
-def around(obstacles: Obstacles, examples: Sequence[Probe]) -> List[Probe]:
+def around(obstacles: Obstacles, examples: Sequence[TrialProbe]) -> List[TrialProbe]:
     """Return probes that are like the examples, except for what one rule names, or for an interface."""
     examples = evenly(list(dict.fromkeys(examples)), _MOST_EXAMPLES)
     links = [SPARE_LINK, *(link.name for link in obstacles.copies.network.links[:4])]
@@ -39,7 +39,7 @@ def around(obstacles: Obstacles, examples: Sequence[Probe]) -> List[Probe]:
     ]
 
 
-def between_hosts(obstacles: Obstacles, need: Need, node: Network) -> List[Probe]:
+def between_hosts(obstacles: Obstacles, need: Need, node: Network) -> List[TrialProbe]:
     """Return TCP and UDP between hosts that the node's routes place behind a router's interfaces. Raises OSError."""
     named = _by_rule(obstacles, need.family)
     subnets = [each for each in (*node.subnets, EVERYONE[need.family]) if family_of(each) == need.family]
@@ -49,13 +49,13 @@ def between_hosts(obstacles: Obstacles, need: Need, node: Network) -> List[Probe
         links[address] = network.look_up(node, address).interface
     ways = {way for way in need.ways if way[0] != way[1] or len(need.ways) == 1}
     unused = obstacles.unused_ports(need.family)[-1:]
-    found: List[Probe] = []
+    found: List[TrialProbe] = []
     for values in named:
         addresses = [each for each in (*usual, *values.addresses) if each in links]
         for ends in itertools.permutations(addresses, 2):
             way = (links[ends[0]], links[ends[1]])
             services = itertools.product((TCP, UDP), values.ports or unused)
-            found += (Probe(*ends, *service, *way) for service in services if way in ways)
+            found += (TrialProbe(*ends, *service, *way) for service in services if way in ways)
     return evenly(list(dict.fromkeys(found)), _MOST_PROBES)
 
 
@@ -70,7 +70,7 @@ def _by_rule(obstacles: Obstacles, family: int) -> List[Values]:
     return found
 
 
-def _with_values(example: Probe, values: Values, own: Container[str]) -> Iterator[Probe]:
+def _with_values(example: TrialProbe, values: Values, own: Container[str]) -> Iterator[TrialProbe]:
     others = [each for each in values.addresses if each not in own]
     sources = [example.source, *(others if example.incoming != NODE else ())]
     of_node = [each for each in values.addresses if each in own]

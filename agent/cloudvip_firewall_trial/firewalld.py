@@ -7,14 +7,14 @@ from typing import Any, Container, Dict, Iterator, List, Mapping, Sequence, Tupl
 
 from cloudvip.base.netcopy.messages import CopyError
 from cloudvip.base.netcopy.tables import NftRule, verdict_of
-from cloudvip.base.netcopy.trace import Step
+from cloudvip.base.netcopy.trace import ChainStep
 from cloudvip.base.nftables import list_foreign_table, listed_rule
 from cloudvip.base.process import ProcessError
 from cloudvip_firewall_trial import drawing
-from cloudvip_firewall_trial.copies import Probe, families_of
+from cloudvip_firewall_trial.copies import TrialProbe, families_of
 from cloudvip_firewall_trial.needs import FORWARD, PEERS, PORTS, TO_PEERS, Need
 from cloudvip_firewall_trial.obstacles import Conventions, Path
-from cloudvip_firewall_trial.planning import ChainPlan, Outcome
+from cloudvip_firewall_trial.planning import ChainPlan, ProbeOutcome
 from cloudvip_firewall_trial.rules import BaseChain, only_accepts
 from cloudvip_firewall_trial.trial import FirewallTrial, described
 
@@ -91,7 +91,7 @@ class FirewalldTrial:
         return list(found.values())
 
     @staticmethod
-    def _stopped_in_sections(plan: ChainPlan) -> Iterator[Tuple[Need, Outcome, Path]]:
+    def _stopped_in_sections(plan: ChainPlan) -> Iterator[Tuple[Need, ProbeOutcome, Path]]:
         """Yield the clients that a catch-all of the owner's stops. No policy can precede it and follow its bans."""
         for need in (each for each in plan.needs if each.kind in (PORTS, FORWARD) and not plan.is_left_to_owner):
             ways = need.ways[:1] if need.kind == PORTS else need.ways
@@ -100,17 +100,17 @@ class FirewalldTrial:
                 yield need, outcomes[0], outcomes[0].path
 
     @staticmethod
-    def _banned_peers(plan: ChainPlan, ban_zones: Container[str]) -> Iterator[Tuple[_Data, Probe]]:
+    def _banned_peers(plan: ChainPlan, ban_zones: Container[str]) -> Iterator[Tuple[_Data, TrialProbe]]:
         for (need, _way), (outcome, *_others) in plan.found.items():
             jumps = plan.obstacles.base.rules_at(outcome.matched) if need.kind == PEERS and outcome.catch_all else []
-            for section in (_section((Step(verdict_of(rule)[1], 0),)) for rule in jumps):
+            for section in (_section((ChainStep(verdict_of(rule)[1], 0),)) for rule in jumps):
                 if section[0] == "zone" and section[1] in ban_zones and not section[2]:
                     yield {**described(need), "section": section, "rule": f"source {need.source}"}, outcome.probe
 
-    def _own_steps(self, base: BaseChain) -> Iterator[Step]:
+    def _own_steps(self, base: BaseChain) -> Iterator[ChainStep]:
         for chain, rules in base.chains.items():
-            kind, name, part = _section((Step(chain, 0),))
-            steps = {Step(chain, position): rule for position, rule in enumerate(rules)}
+            kind, name, part = _section((ChainStep(chain, 0),))
+            steps = {ChainStep(chain, position): rule for position, rule in enumerate(rules)}
             if kind == "policy" and name.startswith("cloudvip-"):
                 yield from steps
             elif kind == "zone" and chain.startswith("filter_FWD"):

@@ -10,7 +10,7 @@ from cloudvip.base.netcopy.fates import NODE
 from cloudvip.base.netcopy.network import Network
 from cloudvip.base.netcopy.packets import ICMP, TCP, UDP, family_of
 from cloudvip.base.netcopy.traffic import span, spread_over
-from cloudvip_firewall_trial.copies import Probe
+from cloudvip_firewall_trial.copies import TrialProbe
 from cloudvip_firewall_trial.obstacles import EVERYONE
 
 PEERS = "peers"
@@ -48,17 +48,17 @@ class Need(NamedTuple):
     def hook(self) -> str:
         return {TO_PEERS: "output", FORWARD: "forward"}.get(self.kind, "input")
 
-    def typical(self, way: Tuple[str, str], own: Container[str]) -> List[List[Probe]]:
+    def typical(self, way: Tuple[str, str], own: Container[str]) -> List[List[TrialProbe]]:
         """Return the probes of some clients, for each protocol that has to pass."""
         spread = spread_over(self.source)
         sources = spread if len(spread) == 1 else [each for each in spread if each not in own][:_CLIENTS]
         if self.kind != FORWARD:
-            return [[Probe(each, self.destination, self.protocol, self.ports[0], *way) for each in sources]]
+            return [[TrialProbe(each, self.destination, self.protocol, self.ports[0], *way) for each in sources]]
         ends = list(zip(sources, [*sources[1:], sources[0]]))
         services = ((TCP, _PORT_OF_FORWARDING), (UDP, _PORT_OF_FORWARDING), (ICMP, 0))
-        return [[Probe(*each, *service, *way) for each in ends] for service in services]
+        return [[TrialProbe(*each, *service, *way) for each in ends] for service in services]
 
-    def covers(self, probe: Probe) -> bool:
+    def covers(self, probe: TrialProbe) -> bool:
         """Return whether a probe is a part of this traffic. The ports are declared for every interface."""
         if self.family != probe.family or not _contains(self.source, probe.source):
             return False

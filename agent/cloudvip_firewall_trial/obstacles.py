@@ -7,9 +7,9 @@ from typing import Container, Dict, FrozenSet, List, NamedTuple, Optional, Seque
 
 from cloudvip.base.netcopy.fates import NODE
 from cloudvip.base.netcopy.packets import ICMP, TCP, UDP, family_of
-from cloudvip.base.netcopy.trace import Decision, Step, doubt_of
+from cloudvip.base.netcopy.trace import ChainDecision, ChainStep, doubt_of
 from cloudvip.base.netcopy.traffic import spread_over
-from cloudvip_firewall_trial.copies import Copies, Probe
+from cloudvip_firewall_trial.copies import Copies, TrialProbe
 from cloudvip_firewall_trial.rules import BaseChain, evenly, has_condition, only_accepts, rejects
 
 # It stops unrelated traffic too. A rule for declared traffic goes before it.
@@ -26,8 +26,8 @@ _UNUSED_PORTS = (997, 50123)
 _MOST_ADDRESSES = 48
 _MOST_INTERFACES = 20
 _ANONYMOUS_CHAIN = "__chain"
-Path = Tuple[Step, ...]
-Skipped = FrozenSet[Step]
+Path = Tuple[ChainStep, ...]
+Skipped = FrozenSet[ChainStep]
 
 
 class Place(NamedTuple):
@@ -38,7 +38,7 @@ class Place(NamedTuple):
     earliest: int
 
 
-class Obstacle(NamedTuple):
+class StoppingRule(NamedTuple):
     """path: that of the probe's decision. depth: the index in it of the rule without which the probe goes on.
 
     place, is_by_interface: only of a CATCH_ALL; the second is whether it spares the packets of another interface.
@@ -51,7 +51,7 @@ class Obstacle(NamedTuple):
     is_by_interface: bool = False
 
     @property
-    def step(self) -> Step:
+    def step(self) -> ChainStep:
         return self.path[self.depth]
 
 
@@ -68,12 +68,12 @@ class Conventions(NamedTuple):
 class _Variations(NamedTuple):
     """Probes that differ from a stopped one in one respect."""
 
-    addresses: List[Probe]
-    ports: List[Probe]
-    protocols: List[Probe]
-    interfaces: List[Probe]
+    addresses: List[TrialProbe]
+    ports: List[TrialProbe]
+    protocols: List[TrialProbe]
+    interfaces: List[TrialProbe]
     # To another address of the node.
-    destinations: List[Probe]
+    destinations: List[TrialProbe]
 
 
 class Obstacles:
@@ -87,7 +87,7 @@ class Obstacles:
         self._addresses = sorted(filter(_is_global, self.own), key=lambda each: (each in vips, each))
         self._defaults = re.compile(conventions.defaults)
         self._homes = re.compile(conventions.homes)
-        self._known: Dict[Tuple[Skipped, Path, int, str], Obstacle] = {}
+        self._known: Dict[Tuple[Skipped, Path, int, str], StoppingRule] = {}
 
     def named_hosts(self, path: Path, family: int) -> List[str]:
         """Return addresses that the rules name, first those of a path, and then some that they do not name."""
@@ -101,14 +101,14 @@ class Obstacles:
         named = set(self.base.named(family).ports)
         return [next(port for port in range(first, 0, -1) if port not in named) for first in _UNUSED_PORTS]
 
-    def classify(self, probe: Probe, decision: Decision, skipped: Skipped) -> Obstacle:
+    def classify(self, probe: TrialProbe, decision: ChainDecision, skipped: Skipped) -> StoppingRule:
         """Return what has stopped a probe, in the variant without the `skipped` rules."""
         key = (skipped, decision.path, probe.family, probe.protocol)
         if key not in self._known:
             self._known[key] = self._classify(probe, decision, skipped)
         return self._known[key]
 
-    def _classify(self, probe: Probe, decision: Decision, skipped: Skipped) -> Obstacle:
+    def _classify(self, probe: TrialProbe, decision: ChainDecision, skipped: Skipped) -> StoppingRule:
         path = decision.path
         on_path = self.base.rules_at(path)
         leading = self.base.rules_at(step for step in path if not self._defaults.fullmatch(step.chain))
@@ -118,7 +118,7 @@ class Obstacles:
         varied = self._vary(probe, path)
         decisions = self.copies.decide(self.base, (each for some in varied for each in some), skipped)
 
-        def passed_at(probes: Sequence[Probe]) -> Optional[int]:
+        def passed_at(probes: Sequence[TrialProbe]) -> Optional[int]:
             """Return the depth of the innermost rule of the path that one of these probes gets past."""
             depths = (_passed_at(path, decisions[each].path) for each in probes)
             return max((depth for depth in depths if depth is not None), default=None)
@@ -126,34 +126,34 @@ class Obstacles:
         last = len(path) - 1 - self.base.is_end(path[-1])
         by_address = passed_at(varied.addresses)
         if by_address is not None:
-            return Obstacle(BAN, path, by_address)
+            return StoppingRule(BAN, path, by_address)
         if doubt_of(on_path):
-            return Obstacle(UNCERTAIN, path, last)
+            return StoppingRule(UNCERTAIN, path, last)
         if varied.ports and not any(decisions[each].path == path for each in varied.ports) and last >= 0:
             by_port = passed_at(varied.ports)
-            return Obstacle(AIMED, path, last if by_port is None else by_port)
+            return StoppingRule(AIMED, path, last if by_port is None else by_port)
         by_destination = passed_at(varied.destinations)
         if by_destination is not None:
-            return Obstacle(AIMED, path, by_destination)
+            return StoppingRule(AIMED, path, by_destination)
 
         by_interface = passed_at(varied.interfaces)
         if self.base.hook == "forward":
             by_protocol = passed_at(varied.protocols)
             # A rule for one direction is the owner's choice of what is routed.
             if by_interface is not None:
-                return Obstacle(AIMED, path, by_interface)
+                return StoppingRule(AIMED, path, by_interface)
             if by_protocol is not None and not any(map(rejects, on_path)):
-                return Obstacle(BAN, path, by_protocol)
+                return StoppingRule(BAN, path, by_protocol)
         found = self._catch_all(probe, path, {each: decisions[each] for each in varied.protocols}, skipped)
         if self._guards_accepts(probe, found, skipped):
-            return Obstacle(UNCERTAIN if by_interface is None else AIMED, path, found.depth)
+            return StoppingRule(UNCERTAIN if by_interface is None else AIMED, path, found.depth)
         return found._replace(is_by_interface=by_interface is not None)
 
-    def _vary(self, probe: Probe, path: Path) -> _Variations:
+    def _vary(self, probe: TrialProbe, path: Path) -> _Variations:
         hosts = [each for each in self.named_hosts(path, probe.family) if each not in probe[:2]]
         links = evenly([link.name for link in self.copies.network.links][::-1], _MOST_INTERFACES)
-        addresses: List[Probe] = []
-        interfaces: List[Probe] = []
+        addresses: List[TrialProbe] = []
+        interfaces: List[TrialProbe] = []
         if probe.incoming != NODE:
             addresses += (probe._replace(source=each) for each in hosts)
             interfaces += (probe._replace(incoming=each) for each in links)
@@ -170,7 +170,9 @@ class Obstacles:
         destinations = [probe._replace(destination=each) for each in others[:1] if probe.outgoing == NODE]
         return _Variations(addresses, ports, protocols, interfaces, destinations)
 
-    def _catch_all(self, probe: Probe, path: Path, unrelated: Dict[Probe, Decision], skipped: Skipped) -> Obstacle:
+    def _catch_all(
+        self, probe: TrialProbe, path: Path, unrelated: Dict[TrialProbe, ChainDecision], skipped: Skipped
+    ) -> StoppingRule:
         """Return a catch-all with the place before it, and before the rules that belong to it."""
         answers = {step for each in unrelated.values() if not each.passes for step in each.path}
         matched = {step for each in unrelated.values() for step in each.matched}
@@ -178,7 +180,7 @@ class Obstacles:
         while True:
             chain, position = path[depth]
             while position:
-                before = Step(chain, position - 1)
+                before = ChainStep(chain, position - 1)
                 rule = self.base.chains[chain][before.position]
                 # Some firewalls choose their answer by the protocol, such as a reset for TCP.
                 is_answer = before in answers and rejects(rule)
@@ -189,7 +191,7 @@ class Obstacles:
             # A chain that only logs and refuses may serve the bans too.
             is_own_chain = position and not chain.startswith(_ANONYMOUS_CHAIN) and not self._defaults.fullmatch(chain)
             if not depth or is_own_chain or self._homes.fullmatch(chain):
-                return Obstacle(CATCH_ALL, path, depth, Place(chain, position, self._earliest(chain, position)))
+                return StoppingRule(CATCH_ALL, path, depth, Place(chain, position, self._earliest(chain, position)))
             depth -= 1
 
     def _earliest(self, chain: str, position: int) -> int:
@@ -198,13 +200,13 @@ class Obstacles:
             position -= 1
         return position
 
-    def _traps(self, probe: Probe, step: Step, skipped: Skipped) -> bool:
+    def _traps(self, probe: TrialProbe, step: ChainStep, skipped: Skipped) -> bool:
         """Return whether a rule bans a client for its first connection, as one does that notes scanners."""
         variants = (self.base.variant(skipped, {each}) for each in (step._replace(position=step.position + 1), step))
         behind, before = (self.copies.in_sequence(self.base, each, [probe, probe])[-1].passes for each in variants)
         return before and not behind
 
-    def _guards_accepts(self, probe: Probe, found: Obstacle, skipped: Skipped) -> bool:
+    def _guards_accepts(self, probe: TrialProbe, found: StoppingRule, skipped: Skipped) -> bool:
         """Return whether a rule is a condition for the accepting rules behind it, such as a client's country."""
         behind = self.base.chains[found.step.chain][found.step.position + 1 :]
         if not behind or not any(map(has_condition, self.base.rules_at([found.step]))):

@@ -6,28 +6,28 @@ import itertools
 from typing import Dict, Iterable, Iterator, List, NamedTuple, Optional, Sequence, Tuple
 
 from cloudvip.base.netcopy.fates import NODE
-from cloudvip.base.netcopy.trace import Decision
-from cloudvip_firewall_trial.copies import Probe
+from cloudvip.base.netcopy.trace import ChainDecision
+from cloudvip_firewall_trial.copies import TrialProbe
 from cloudvip_firewall_trial.needs import FORWARD, PORTS, SPARE_LINK, Need
-from cloudvip_firewall_trial.obstacles import AIMED, CATCH_ALL, UNCERTAIN, Obstacle, Obstacles, Path, Place, Skipped
+from cloudvip_firewall_trial.obstacles import AIMED, CATCH_ALL, UNCERTAIN, Obstacles, Path, Place, Skipped, StoppingRule
 
 _Way = Tuple[str, str]
 
 
-class Outcome(NamedTuple):
+class ProbeOutcome(NamedTuple):
     """What becomes of a probe once the bans on its way are left out.
 
     catch_all: None if it gets in. passed: the bans, and the rules that aim at it. path, matched: of its last decision.
     """
 
-    probe: Probe
+    probe: TrialProbe
     path: Path
-    catch_all: Optional[Obstacle] = None
-    passed: Tuple[Obstacle, ...] = ()
+    catch_all: Optional[StoppingRule] = None
+    passed: Tuple[StoppingRule, ...] = ()
     matched: Skipped = frozenset()
 
     @property
-    def aimed(self) -> Optional[Obstacle]:
+    def aimed(self) -> Optional[StoppingRule]:
         return next((each for each in self.passed if each.kind == AIMED), None)
 
 
@@ -55,7 +55,7 @@ class ChainPlan:
         self.rules: List[NeededRule] = []
         self.is_left_to_owner = False
         # The needs that a rule of the owner's closes, each with one of its outcomes and that rule.
-        self.closed: List[Tuple[Need, Outcome, Obstacle]] = []
+        self.closed: List[Tuple[Need, ProbeOutcome, StoppingRule]] = []
         parts = {need: self._split(need) for need in needs}
         typical = {
             (part, way): part.typical(way, obstacles.own)
@@ -68,10 +68,10 @@ class ChainPlan:
         for need, some in parts.items():
             self._add(need, some)
 
-    def outcomes(self, probes: Iterable[Probe]) -> Dict[Probe, Outcome]:
+    def outcomes(self, probes: Iterable[TrialProbe]) -> Dict[TrialProbe, ProbeOutcome]:
         """Follow each probe past the rules that are no catch-all."""
         found = {}
-        pending: Dict[Tuple[Obstacle, ...], List[Probe]] = {(): list(probes)}
+        pending: Dict[Tuple[StoppingRule, ...], List[TrialProbe]] = {(): list(probes)}
         while pending:
             passed, some = pending.popitem()
             skipped = self.ignored.union(each.step for each in passed)
@@ -80,10 +80,12 @@ class ChainPlan:
                 if obstacle and obstacle.kind != CATCH_ALL and obstacle.step not in skipped:
                     pending.setdefault((*passed, obstacle), []).append(probe)
                 else:
-                    found[probe] = Outcome(probe, decision.path, obstacle, passed, decision.matched)
+                    found[probe] = ProbeOutcome(probe, decision.path, obstacle, passed, decision.matched)
         return found
 
-    def decide(self, probes: Iterable[Probe], skipped: Optional[Skipped] = None) -> Dict[Probe, Decision]:
+    def decide(
+        self, probes: Iterable[TrialProbe], skipped: Optional[Skipped] = None
+    ) -> Dict[TrialProbe, ChainDecision]:
         return self.obstacles.copies.decide(self.obstacles.base, probes, self.ignored if skipped is None else skipped)
 
     def leave_to_owner(self) -> None:
@@ -101,13 +103,15 @@ class ChainPlan:
         starts = sorted({first, *(port + step for port in named for step in (0, 1) if first < port + step <= last)})
         return [need._replace(ports=(start, end - 1)) for start, end in zip(starts, [*starts[1:], last + 1])]
 
-    def _majorities(self, groups: Sequence[List[Probe]], firsts: Dict[Probe, Outcome]) -> Dict[Probe, Outcome]:
+    def _majorities(
+        self, groups: Sequence[List[TrialProbe]], firsts: Dict[TrialProbe, ProbeOutcome]
+    ) -> Dict[TrialProbe, ProbeOutcome]:
         """Return the outcome of most clients of each group, by its first probe. The others are exceptions.
 
         If the first client fares alike at several VIPs, or on several ways, so do the others.
         """
 
-        def key_of(clients: List[Probe]) -> object:
+        def key_of(clients: List[TrialProbe]) -> object:
             first = firsts[clients[0]]
             return tuple(each.source for each in clients), first.probe.protocol, first.probe.port, first[1:4]
 
@@ -172,10 +176,10 @@ class ChainPlan:
         self.closed += self._cut_off(need)
 
     @staticmethod
-    def _is_uniform(need: Need, places: Dict[_Way, Obstacle]) -> bool:
+    def _is_uniform(need: Need, places: Dict[_Way, StoppingRule]) -> bool:
         return len(places) == len(need.ways) and len({each.place for each in places.values()}) == 1
 
-    def _cut_off(self, need: Need) -> Iterator[Tuple[Need, Outcome, Obstacle]]:
+    def _cut_off(self, need: Need) -> Iterator[Tuple[Need, ProbeOutcome, StoppingRule]]:
         """Yield the interfaces from and to which the owner's rules forward nothing."""
         for name in dict.fromkeys(way[0] for way in need.ways if (SPARE_LINK, SPARE_LINK) not in need.ways):
             ways = [way for way in need.ways if name in way and (way[0] != way[1] or len(need.ways) == 1)]
@@ -186,7 +190,7 @@ class ChainPlan:
                 yield need._replace(text=text, interface=name), outcomes[0], aimed
 
 
-def _order(obstacle: Obstacle) -> List[int]:
+def _order(obstacle: StoppingRule) -> List[int]:
     """Return a key by which the places are in the order in which a packet passes them."""
     position = obstacle.place.position if obstacle.place else obstacle.step.position
     return [*(step.position for step in obstacle.path[: obstacle.depth]), position]

@@ -3,11 +3,11 @@
 
 from typing import Dict, Iterator, List, NamedTuple, Optional, Tuple
 
-from cloudvip.base.netcopy.trace import Decision
+from cloudvip.base.netcopy.trace import ChainDecision
 from cloudvip_firewall_trial import drawing
-from cloudvip_firewall_trial.copies import Probe
+from cloudvip_firewall_trial.copies import TrialProbe
 from cloudvip_firewall_trial.needs import FORWARD, PEERS, TO_PEERS, Need
-from cloudvip_firewall_trial.obstacles import CATCH_ALL, UNCERTAIN, Obstacle, Path, Skipped
+from cloudvip_firewall_trial.obstacles import CATCH_ALL, UNCERTAIN, Path, Skipped, StoppingRule
 from cloudvip_firewall_trial.planning import ChainPlan
 from cloudvip_firewall_trial.rules import BaseChain
 
@@ -21,7 +21,7 @@ class Harm(NamedTuple):
 
     kind: str
     need: Optional[Need]
-    probe: Probe
+    probe: TrialProbe
     path: Path
 
 
@@ -51,12 +51,12 @@ def harms(plan: ChainPlan, changed: BaseChain) -> Iterator[Harm]:
         yield Harm(LIFTS, opened[probe], probe, ban.path)
 
 
-def _bans(plan: ChainPlan, stopped: Dict[Probe, Decision]) -> Iterator[Tuple[Probe, Obstacle]]:
+def _bans(plan: ChainPlan, stopped: Dict[TrialProbe, ChainDecision]) -> Iterator[Tuple[TrialProbe, StoppingRule]]:
     """Yield the probes that a ban stops, or would stop if it did not stand behind the catch-all of its chain."""
-    pending: Dict[Skipped, Dict[Probe, Decision]] = {plan.ignored: stopped}
+    pending: Dict[Skipped, Dict[TrialProbe, ChainDecision]] = {plan.ignored: stopped}
     while pending:
         skipped, decisions = pending.popitem()
-        following: Dict[Obstacle, List[Probe]] = {}
+        following: Dict[StoppingRule, List[TrialProbe]] = {}
         for probe, decision in decisions.items():
             obstacle = plan.obstacles.classify(probe, decision, skipped)
             if obstacle.kind == CATCH_ALL:
@@ -72,7 +72,7 @@ def _bans(plan: ChainPlan, stopped: Dict[Probe, Decision]) -> Iterator[Tuple[Pro
                 pending.setdefault(without, {}).update(behind)
 
 
-def _is_in(catch_all: Obstacle, decision: Decision) -> bool:
+def _is_in(catch_all: StoppingRule, decision: ChainDecision) -> bool:
     """Return whether a packet is refused before it leaves the chain of a catch-all."""
     depth = catch_all.depth
     has_same_calls = decision.path[:depth] == catch_all.path[:depth] and len(decision.path) > depth

@@ -12,7 +12,7 @@ from cloudvip.base.netcopy import constants, tables
 from cloudvip.base.netcopy.ipsets import IpSet
 from cloudvip.base.netcopy.messages import as_number
 from cloudvip.base.netcopy.tables import NftRule, Table
-from cloudvip.base.netcopy.trace import Step
+from cloudvip.base.netcopy.trace import ChainStep
 from cloudvip.base.netcopy.traffic import is_usable
 
 _LOGGING = {"log", "LOG", "NFLOG", "ULOG", "AUDIT"}
@@ -77,23 +77,23 @@ class BaseChain:
         unnumbered = [rule._replace(handle=0) for rule in self.table.rules]
         return repr((self.table._replace(rules=unnumbered), self.ipsets))
 
-    def variant(self, skipped: AbstractSet[Step], accepting: AbstractSet[Step] = frozenset()) -> Table:
+    def variant(self, skipped: AbstractSet[ChainStep], accepting: AbstractSet[ChainStep] = frozenset()) -> Table:
         """Return the table with some rules emptied, and others replaced by `accept`. The rest keep their steps."""
         rules = []
         for chain, in_chain in self.chains.items():
             for position, rule in enumerate(in_chain):
-                step = Step(chain, position)
+                step = ChainStep(chain, position)
                 kept = rule._replace(expressions=[]) if step in skipped else rule
                 rules.append(tables.accepting(chain) if step in accepting else kept)
-            if Step(chain, len(in_chain)) in accepting:
+            if ChainStep(chain, len(in_chain)) in accepting:
                 rules.append(tables.accepting(chain))
         return self.table._replace(rules=rules)
 
-    def rules_at(self, steps: Iterable[Step]) -> List[NftRule]:
+    def rules_at(self, steps: Iterable[ChainStep]) -> List[NftRule]:
         """Return the rules of some steps. The end of a chain has none."""
         return [rule for step in steps for rule in self.chains[step.chain][step.position : step.position + 1]]
 
-    def is_end(self, step: Step) -> bool:
+    def is_end(self, step: ChainStep) -> bool:
         return not self.rules_at([step])
 
     def only_reports(self, rule: NftRule) -> bool:

@@ -11,7 +11,7 @@ from cloudvip.base.netcopy.messages import CopyError
 from cloudvip.base.netcopy.tables import FAMILIES, Table
 from cloudvip.base.netcopy.trial import copying
 from cloudvip_firewall_trial import drawing, proof
-from cloudvip_firewall_trial.copies import Copies, Probe, families_of
+from cloudvip_firewall_trial.copies import Copies, TrialProbe, families_of
 from cloudvip_firewall_trial.needs import FORWARD, PEERS, SPARE_LINK, Need, needs_of, vip_link
 from cloudvip_firewall_trial.obstacles import Conventions, Obstacles, Path, Skipped
 from cloudvip_firewall_trial.planning import ChainPlan, NeededRule
@@ -99,7 +99,7 @@ class FirewallTrial:
         return self._plans[key]
 
     @staticmethod
-    def stopped_by_own_forwarding(plan: ChainPlan) -> List[Probe]:
+    def stopped_by_own_forwarding(plan: ChainPlan) -> List[TrialProbe]:
         """Return routed probes that a catch-all stops, in a chain whose forwarding is left to the owner."""
         outcomes = (each for some in plan.found.values() for each in some if plan.is_left_to_owner)
         return [each.probe for each in outcomes if each.catch_all and not each.passed]
@@ -137,7 +137,7 @@ class FirewallTrial:
         same = (each for each in self._load(text) if (str(each.table), each.name) == (str(base.table), base.name))
         return next(same, None)
 
-    def _passes(self, text: _Text, base: BaseChain, probes: Sequence[Probe]) -> Iterator[bool]:
+    def _passes(self, text: _Text, base: BaseChain, probes: Sequence[TrialProbe]) -> Iterator[bool]:
         counterpart = self._counterpart(text, base) if probes else None
         decisions = self.copies.decide(counterpart, probes) if counterpart else {}
         return (probe not in decisions or decisions[probe].passes for probe in probes)
@@ -169,7 +169,7 @@ def described(need: Optional[Need]) -> _Data:
     }
 
 
-def _problem(problem: str, base: BaseChain, need: Optional[Need], probe: Probe, path: Path) -> _Data:
+def _problem(problem: str, base: BaseChain, need: Optional[Need], probe: TrialProbe, path: Path) -> _Data:
     return {
         **described(need),
         "problem": problem,

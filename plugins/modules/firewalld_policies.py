@@ -357,7 +357,7 @@ _ZONE_BANS = """forwarding would lift {0}
 _KEPT = "firewalld keeps the empty policies {} until its next reload, which {}"
 
 
-class Situation(NamedTuple):
+class FirewalldSituation(NamedTuple):
     """A node's firewalld. routed: the interfaces between which it has to forward."""
 
     node: Firewalld
@@ -392,7 +392,7 @@ def after_reload(loaded: FirewalldLayout) -> FirewalldLayout:
     return loaded._replace(zones={**loaded.zones, **zones}, policies={**loaded.policies, **read_saved("policies/*")})
 
 
-def examine(now: Situation, wanted: Openings) -> Dict[str, Any]:
+def examine(now: FirewalldSituation, wanted: Openings) -> Dict[str, Any]:
     """Return the results that say which policies are needed. Raises ValueError if they cannot keep the owner's bans."""
     node, loaded, saved, answers, _routed = now
     priority = node.last_priority([loaded, saved])
@@ -424,7 +424,7 @@ def examine(now: Situation, wanted: Openings) -> Dict[str, Any]:
     }
 
 
-def forwards_by_default_zone(now: Situation) -> bool:
+def forwards_by_default_zone(now: FirewalldSituation) -> bool:
     """Return whether a router's interfaces are in the default zone, which forwards. A new one has to join them."""
     where = now.node.zones()
     is_bound = not set(now.routed).isdisjoint(where.interfaces.get(where.default, ()))
@@ -435,7 +435,7 @@ def forwards_by_default_zone(now: Situation) -> bool:
     )
 
 
-def unnamed_bans(now: Situation) -> List[str]:
+def unnamed_bans(now: FirewalldSituation) -> List[str]:
     """Describe the owner's zones for bans whose sources a policy of cloudvip would forward."""
     found = []
     for layout in (now.loaded, now.saved):
@@ -449,7 +449,7 @@ def unnamed_bans(now: Situation) -> List[str]:
     return found
 
 
-def plan_input(now: Situation, wanted: _Policies) -> Tuple[_Commands, str]:
+def plan_input(now: FirewalldSituation, wanted: _Policies) -> Tuple[_Commands, str]:
     """Return the calls that load the policies for incoming packets, and the reason for a reload if they need one."""
     loaded = now.loaded
     pair = [name for name in (BANS_POLICY, PORTS_POLICY) if name in wanted]
@@ -476,7 +476,7 @@ def plan_input(now: Situation, wanted: _Policies) -> Tuple[_Commands, str]:
     return commands, f"open the VIPs' ports behind this ban ({ban})" if ban else ""
 
 
-def plan_output(now: Situation, wanted: _Policies) -> Tuple[_Commands, str]:
+def plan_output(now: FirewalldSituation, wanted: _Policies) -> Tuple[_Commands, str]:
     """Return the calls that load the policy for outgoing packets, and the reason for a reload if it needs one."""
     commands, unknown = firewalld.plan(
         wanted, {name: now.loaded.policies[name].rules for name in wanted if name in now.loaded.policies}
@@ -484,7 +484,7 @@ def plan_output(now: Situation, wanted: _Policies) -> Tuple[_Commands, str]:
     return commands, "load the policy for the cluster's outgoing traffic" if unknown else ""
 
 
-def as_loaded(now: Situation, wanted: _Policies) -> Tuple[_Policies, _Commands]:
+def as_loaded(now: FirewalldSituation, wanted: _Policies) -> Tuple[_Policies, _Commands]:
     """Return the policies for forwarding in a form that the loaded ones can take, and the calls for `ROUTED_SET`.
 
     Only the files must not name a zone that can be deleted. So a loaded policy that does may stay until a reload.
@@ -507,7 +507,7 @@ def as_loaded(now: Situation, wanted: _Policies) -> Tuple[_Policies, _Commands]:
     return found, commands
 
 
-def plan_forward(now: Situation, policies: _Policies) -> Tuple[_Commands, str]:
+def plan_forward(now: FirewalldSituation, policies: _Policies) -> Tuple[_Commands, str]:
     """Return the calls that load the policies for forwarded packets, and the reason for a reload if they need one."""
     node, loaded, _saved, answers, routed = now
     wanted, entries = as_loaded(now, policies)
@@ -541,7 +541,7 @@ def closed_zones(node: Firewalld, routed: List[str]) -> List[str]:
     return [] if zone and node.always_forwards(zone) else firewalld.zones_of(routed, where)
 
 
-def plan(now: Situation, wanted: _Policies) -> _Commands:
+def plan(now: FirewalldSituation, wanted: _Policies) -> _Commands:
     """Return the options of each call of firewall-cmd. Raises ValueError if a reload is needed and would do harm."""
     node = now.node
     outgoing = {name: each for name, each in wanted.items() if "HOST" in each.ingress}
@@ -588,7 +588,7 @@ def main() -> None:
         where = node.zones()
         package = partial(load_package, module.params["code"], module.tmpdir)
         answers = FirewalldAnswers(declared, loaded, package, [where.default, firewalld.common_zone(routed, where)])
-        now = Situation(node, loaded, after_reload(loaded), answers, routed)
+        now = FirewalldSituation(node, loaded, after_reload(loaded), answers, routed)
         if not texts:
             module.exit_json(changed=False, **examine(now, declared), notices=answers.notices)
         commands = plan(now, wanted)

@@ -50,14 +50,14 @@ class _Event(NamedTuple):
     target: str
 
 
-class Step(NamedTuple):
+class ChainStep(NamedTuple):
     """A rule, by its chain and its index there. The chain's length stands for its end."""
 
     chain: str
     position: int
 
 
-class Decision(NamedTuple):
+class ChainDecision(NamedTuple):
     """What a base chain has done with a packet.
 
     path: the jumps that have led to the deciding rule, and that rule. If the policy has decided, it leads to the place
@@ -65,8 +65,8 @@ class Decision(NamedTuple):
     """
 
     passes: bool
-    path: Tuple[Step, ...]
-    matched: FrozenSet[Step] = frozenset()
+    path: Tuple[ChainStep, ...]
+    matched: FrozenSet[ChainStep] = frozenset()
 
 
 class Tracer:
@@ -111,16 +111,16 @@ class Tracer:
         dropped_by, extensions = counters.last_drop() if counters else (None, ())
         return leg._replace(dropped_by=dropped_by, doubt=_doubt(extensions))
 
-    def decision(self) -> Decision:
+    def decision(self) -> ChainDecision:
         """Return the decision about the latest packet, in a copy with one base chain. Raises CopyError."""
-        calls: List[Tuple[Step, int]] = []
-        matched: Set[Step] = set()
-        path: Tuple[Step, ...] = ()
+        calls: List[Tuple[ChainStep, int]] = []
+        matched: Set[ChainStep] = set()
+        path: Tuple[ChainStep, ...] = ()
         for event in self._events(messages.pending(self._channel) if self._channel else []):
-            step = Step(event.chain, self._position(event) if event.handle else len(self._rules_of(event)))
+            step = ChainStep(event.chain, self._position(event) if event.handle else len(self._rules_of(event)))
             way = (*(call for call, _verdict in calls), step)
             if event.verdict <= _QUEUE:
-                return Decision(event.verdict == _ACCEPT, way if event.handle else path or way, frozenset(matched))
+                return ChainDecision(event.verdict == _ACCEPT, way if event.handle else path or way, frozenset(matched))
             if event.verdict in (_JUMP, _GOTO):
                 calls.append((step, event.verdict))
                 matched.add(step)

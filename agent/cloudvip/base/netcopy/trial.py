@@ -15,7 +15,7 @@ from cloudvip.base.netcopy.fates import NODE, Connection, Fate, Leg
 from cloudvip.base.netcopy.messages import CopyError
 from cloudvip.base.netcopy.packets import VRRP, Packet, packed
 from cloudvip.base.netcopy.snapshot import OWN_TABLE, Snapshot
-from cloudvip.base.netcopy.trace import Decision, Tracer
+from cloudvip.base.netcopy.trace import ChainDecision, Tracer
 from cloudvip.base.netcopy.wire import Wire
 from cloudvip.base.process import ProcessError
 
@@ -74,7 +74,7 @@ class Copy:
             return Fate(request)
         return Fate(request, self._send(request.arrival.place, request.arrival.packet.answer(), names_accepts))
 
-    def decide(self, packet: Packet, place: str) -> Decision:
+    def decide(self, packet: Packet, place: str) -> ChainDecision:
         """Return what the only base chain of a traced copy does with a packet."""
         assert self._tracer
         self._count += 1
@@ -125,7 +125,7 @@ class Trial:
 
     def in_copy(self, connections: Sequence[Connection], work: Callable[[Copy], _Result], is_traced: bool) -> _Result:
         """Return the result of `work` in a fresh copy. connections: all that it will attempt."""
-        answers: queue.Queue[Union[Tuple[_Result], CopyError]] = queue.Queue()
+        answers: "queue.Queue[Union[Tuple[_Result], CopyError]]" = queue.Queue()  # noqa: UP037
 
         def run() -> None:
             try:
