@@ -72,7 +72,8 @@ def functions(name: str) -> Mapping[str, Callable[..., Any]]:
 
 
 def _documentation(name: str) -> dict[str, Any]:
-    module, steps = importlib.import_module(f"{_PLUGINS}.action.{name}"), functions(name)
+    module = importlib.import_module(f"{_PLUGINS}.action.{name}")
+    steps = functions(name)
     summary, *paragraphs = inspect.cleandoc(module.__doc__ or "").split("\n\n")
     title, _, rest = summary.partition(". ")
     step = {"type": "str", "required": True, "choices": {key: _summary(each) for key, each in steps.items()}}

@@ -18,7 +18,9 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 NAME = "cloudvip-operator"
-_CLONE_NEWNS, _MS_BIND_RECURSIVE, _MS_PRIVATE_RECURSIVE = 0x20000, 0x5000, 0x44000
+_CLONE_NEWNS = 0x20000
+_MS_BIND_RECURSIVE = 0x5000
+_MS_PRIVATE_RECURSIVE = 0x44000
 _LIBC = ctypes.CDLL(None, use_errno=True)
 
 
@@ -72,7 +74,8 @@ def main(command: Sequence[str]) -> int:
     """Run the command in the working directory, and return its exit status."""
     checkout = Path.cwd()
     with tempfile.TemporaryDirectory(dir="/tmp", prefix="cloudvip-user-") as name:
-        directory, home = Path(name), Path(name, "home")
+        directory = Path(name)
+        home = Path(name, "home")
         create(directory)
         environment = {
             **{key: os.environ[key] for key in ("ANSIBLE_CONFIG", "CI") if key in os.environ},

@@ -25,7 +25,8 @@ SHARED = re.compile(r"\b(cloudvip_[a-z_]+)\b")
 MARKUP = re.compile(r"\b[CEVOMP]\(([^)#]*)(?:#\w+)?\)")
 
 # The markers around the generated part of a README.
-BEGIN, END = "<!-- begin of what `make reference` writes -->", "<!-- end of what `make reference` writes -->"
+BEGIN = "<!-- begin of what `make reference` writes -->"
+END = "<!-- end of what `make reference` writes -->"
 GENERATED = re.compile(f"(?<={re.escape(BEGIN)}\n).*(?={re.escape(END)}\n)", re.DOTALL)
 
 # The entry points that a README shows. The others are steps of the playbooks. A cloud's role needs several for its job.
@@ -211,7 +212,8 @@ def is_shown(role: str, name: str, default: object) -> bool:
 
 def input_row(name: str, option: dict[str, Any], default: object) -> str:
     """Return an input's row of a README. Exit if the default is a template that the description does not explain."""
-    description, is_template = meaning(option), "{{" in str(default)
+    description = meaning(option)
+    is_template = "{{" in str(default)
     if (is_template or default is None) and (explained := BY_DEFAULT.search(description)):
         return f"| `{name}` | {kind(option)} | {explained[1]} | {description.replace(explained[0], '')} |"
     if is_template:
@@ -223,7 +225,8 @@ def input_row(name: str, option: dict[str, Any], default: object) -> str:
 
 def variables(directory: Path) -> str:
     """Return the generated part of a role's README: the entry points and inputs that are meant for users."""
-    role, defaults = directory.name, load(directory / "defaults" / "main.yml")
+    role = directory.name
+    defaults = load(directory / "defaults" / "main.yml")
     lines = ["", "| `tasks_from` | does |", "|---|---|"]
     lines += [
         f"| `{entry}` | {text(spec['short_description'])}. {text(spec['description'])} |"

@@ -22,7 +22,8 @@ from tempfile import TemporaryDirectory
 from tests.integration.collection import package
 
 CACHE = package.ROOT / ".cache" / "sanity"
-VENV, HOME = CACHE / "venv", CACHE / "home"
+VENV = CACHE / "venv"
+HOME = CACHE / "home"
 SETTINGS = package.ROOT / "tests" / "sanity"
 CORE = f"ansible-core=={version('ansible-core')}"
 TOOLS = (CORE, "antsibull-docs==2.28.0", "galaxy-importer==0.4.44")
@@ -74,7 +75,8 @@ def run(directory: Path, program: str, *arguments: str | Path) -> tuple[bool, st
     variables |= {"HOME": str(HOME), "PATH": f"{VENV / 'bin'}:{os.environ['PATH']}"}
     # The importer stops ansible-lint after three minutes, which a busy machine exceeds. `make lint` has the same rules.
     variables["GALAXY_IMPORTER_RUN_ANSIBLE_LINT"] = "false"
-    command, output = [VENV / "bin" / program, *arguments], ""
+    command = [VENV / "bin" / program, *arguments]
+    output = ""
     with subprocess.Popen(
         command, cwd=directory, env=variables, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True
     ) as process:
@@ -108,7 +110,8 @@ def read_reports(directory: Path) -> dict[str, str]:
     results = {}
     for report in sorted(directory.glob("*.xml")):
         for case in ET.parse(report).iter("testcase"):
-            name, reason = case.attrib["name"], case.findtext("skipped")
+            name = case.attrib["name"]
+            reason = case.findtext("skipped")
             if reason is None:
                 results[name] = "passed" if case.find("failure") is None else "FAILED"
             elif reason == "No tests applicable." and name.startswith(NOT_APPLICABLE):

@@ -49,7 +49,8 @@ def table(head: tuple[str, ...], rows: Iterable[Iterable[str]]) -> list[str]:
 def oracle(page: Path) -> str:
     """Return the page about Oracle Cloud. Exits if a feature's policy differs from what its API calls need."""
     oci = "ansible_collections.cloudvip.ha.plugins.module_utils._oci"
-    needs, policy = source(f"{oci}.errors").PERMISSIONS, source(f"{oci}.permissions")
+    needs = source(f"{oci}.errors").PERMISSIONS
+    policy = source(f"{oci}.permissions")
     parts = {}
     for feature, resources in policy.FEATURES.items():
         granted = {permission for each in resources.values() for permission in each}

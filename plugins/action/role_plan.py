@@ -29,6 +29,7 @@ class ActionModule(Action):
         :param drift: whether to add the key `drift`
         :param final: whether to plan for the end of the run, when the engine has released the removed VIPs
         """
-        platform, planner = self.gather_platform_facts(), PLANNERS[role](self, model)
+        platform = self.gather_platform_facts()
+        planner = PLANNERS[role](self, model)
         plan = planner.final_plan() if final else planner.plan()
         return {**platform, **(planner.with_drift(plan) if drift else plan)}

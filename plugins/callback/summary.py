@@ -171,7 +171,8 @@ class CallbackModule(Default):
 
     def _fail(self, result: Any) -> None:
         host, task, outcome = _parts(result)
-        text, item = _reason(outcome, task), _item(outcome)
+        text = _reason(outcome, task)
+        item = _item(outcome)
         parts = [text if item in text else f"{item}: {text}"]
         parts += [str(outcome[key]).strip() for key in OUTPUT_KEYS if outcome.get(key)]
         _add(self._failures, "\n".join(parts), "" if task.run_once else host)
@@ -268,7 +269,8 @@ def _private(of: Any, name: str) -> Any:
 
 def _is_rescued(task: Any) -> bool:
     """Return whether an enclosing block rescues the task's failure. A block does not rescue its own rescue tasks."""
-    within, block = task, _private(task, "parent")
+    within = task
+    block = _private(task, "parent")
     while block is not None:
         rescuers = getattr(block, "rescue", None) or []
         if rescuers and _private(within, "uuid") not in [_private(rescuer, "uuid") for rescuer in rescuers]:

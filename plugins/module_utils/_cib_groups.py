@@ -131,9 +131,11 @@ def with_stopped(current: ET.Element, names: Set[str], prefix: str) -> ET.Elemen
 
     They move into a group that is banned from all nodes. Its id has the purge prefix, so the next change removes it.
     """
-    root, name = copy.deepcopy(current), f"{prefix}leaving"
+    root = copy.deepcopy(current)
+    name = f"{prefix}leaving"
     (configuration,) = root.findall("configuration")
-    (resources,), (constraints,) = configuration.findall("resources"), configuration.findall("constraints")
+    (resources,) = configuration.findall("resources")
+    (constraints,) = configuration.findall("constraints")
     members = tuple(str(found.get("id")) for found in resources.iter("primitive") if found.get("id") in names)
     _put_group(resources, ResourceGroup(name, members), set(members))
     emptied = [group for group in resources.findall("group") if group.find("primitive") is None]

@@ -47,7 +47,8 @@ def regressions(old: Simulate, new: Simulate, resources: Collection[str], failov
 
     :param failover: whether to also simulate the failure of each node that runs one of the resources
     """
-    before, after = holders(old(None), resources), holders(new(None), resources)
+    before = holders(old(None), resources)
+    after = holders(new(None), resources)
     found = [f"{name} would stop" for name in before if name not in after]
     for failed in sorted(set(before.values())) if failover and not found else ():
         rescued = holders(new(failed), resources)

@@ -65,7 +65,8 @@ class MetadataClient:
         :raises MetadataError: when the last attempt failed too
         """
         url = f"{self._base}/{path}"
-        attempts, problem = self._retries + 1, "no attempt was made"
+        attempts = self._retries + 1
+        problem = "no attempt was made"
         for left in reversed(range(attempts)):
             try:
                 request = urllib.request.Request(url, headers=self._headers, method=method)
@@ -153,7 +154,8 @@ def _blocks(entry: Mapping[str, Any], key: str) -> List[Any]:
 
     A subnet without such a block has a placeholder, such as the text "null".
     """
-    listed, found = entry.get(key + "s"), []
+    listed = entry.get(key + "s")
+    found = []
     for block in (entry.get(key), *(listed if isinstance(listed, list) else ())):
         with contextlib.suppress(ValueError):
             found += [ipaddress.ip_network(block)] if isinstance(block, str) and "/" in block else []
@@ -168,7 +170,8 @@ def _has_ipv4(entry: Mapping[str, Any]) -> bool:
 
 def _subnet_fact(entry: Mapping[str, Any]) -> Dict[str, Any]:
     """Return the keys for a VNIC's subnet. Its blocks are written as `ip` prints them, because nodes compare them."""
-    ipv4, ipv6 = _blocks(entry, "subnetCidrBlock"), _blocks(entry, "ipv6SubnetCidrBlock")
+    ipv4 = _blocks(entry, "subnetCidrBlock")
+    ipv6 = _blocks(entry, "ipv6SubnetCidrBlock")
     with contextlib.suppress(ValueError):
         own = ipaddress.ip_address(entry["privateIp"])
         ipv4 = sorted(ipv4, key=lambda block: own not in block)

@@ -41,7 +41,8 @@ def gather(host: Host, run: Run = run_program, has_ports: bool = False) -> Dict[
     }
     found = []
     for link in (link for link in links if link.get("link_type") == "ether"):
-        ipv4, ipv6 = _subnet_addresses(link, "inet"), _subnet_addresses(link, "inet6")
+        ipv4 = _subnet_addresses(link, "inet")
+        ipv6 = _subnet_addresses(link, "inet6")
         if has_ports:
             found += [_interface_fact(link, ipv4[:1] + ipv6[:1], gateways, host)] if ipv4 else []
         else:
@@ -114,7 +115,9 @@ def _interface_fact(
 
     :param own: the interface's own addresses, one per subnet, IPv4 first
     """
-    name, mac, address = link["ifname"], str(link.get("address", "")).lower(), own[0]
+    name = link["ifname"]
+    mac = str(link.get("address", "")).lower()
+    address = own[0]
     ipv6 = next((local for local in own if local.version == 6), None)
     others = [str(local) for local in own if local not in (address, ipv6)]
     # Only in OpenStack, cloudvip may have taken the interface over. A VLAN has the MAC address of its parent.

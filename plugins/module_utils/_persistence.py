@@ -26,7 +26,11 @@ test -e /etc/init.d/network && systemctl is-enabled --quiet network &&
 systemctl is-enabled --quiet dhcpcd && ip -oneline -4 address show dynamic | cut -d ' ' -f 2
 """
 # From the kernel's netlink.h, rtnetlink.h and if_addr.h.
-_NEW_ADDRESS, _GET_ADDRESS, _DUMP_REQUEST, _LOCAL, _CACHE_INFO = 20, 22, 0x301, 2, 6
+_NEW_ADDRESS = 20
+_GET_ADDRESS = 22
+_DUMP_REQUEST = 0x301
+_LOCAL = 2
+_CACHE_INFO = 6
 
 
 class Persistence(NamedTuple):

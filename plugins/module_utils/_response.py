@@ -19,7 +19,9 @@ class ApiResponse(dict[str, Any]):
 
     def __init__(self, operation: str, path: tuple[str, ...], subject: str | None) -> None:
         super().__init__()
-        self.operation, self.path, self.subject = operation, path, subject
+        self.operation = operation
+        self.path = path
+        self.subject = subject
 
     @classmethod
     def of(cls, operation: str, body: Mapping[str, Any], id_keys: Sequence[str]) -> ApiResponse:

@@ -40,7 +40,8 @@ class RetryPolicy:
 
     def _attempts(self) -> Iterator[None]:
         """Yield once for each attempt, and sleep in between. Ends if the next attempt would start after the timeout."""
-        deadline, longest = self.clock() + self.timeout, _FIRST_PAUSE
+        deadline = self.clock() + self.timeout
+        longest = _FIRST_PAUSE
         yield
         # Half of each pause is random, so that controllers that hit a rate limit together do not retry together.
         while (pause := longest * (0.5 + self._jitter() / 2)) + self.clock() <= deadline:

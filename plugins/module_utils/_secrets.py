@@ -93,7 +93,8 @@ def secrets_in(variable: str, value: object) -> Iterator[str]:
         for index, part in enumerate(value):
             yield from secrets_in(f"{variable}[{index}]", part)
     else:
-        text, shown = str(value), str(without_secrets(variable, value))
+        text = str(value)
+        shown = str(without_secrets(variable, value))
         yield from _RANDOM_LABEL.findall(text) if _setting(variable) == "notify" else ()
         if shown == text or _COMMON.fullmatch(text):
             return
@@ -146,7 +147,8 @@ def _key(variable: str) -> str:
 
 
 def _text(variable: str, text: str) -> str:
-    setting, key = _setting(variable), _key(variable)
+    setting = _setting(variable)
+    key = _key(variable)
     if not setting:
         assigned = re.search(rf"({SECRET_NAME.pattern})\w*['\"]?\s*[=:]", text, re.I)
         text = text[: assigned.end()] + HIDDEN if assigned else text

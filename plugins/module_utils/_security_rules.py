@@ -120,5 +120,6 @@ def parse_ports(text: str) -> Ports:
     ends = text.split("-")
     if len(ends) > 2 or not all(end.isdecimal() and len(end) < 10 for end in ends):
         return None
-    low, high = int(ends[0]), int(ends[-1])
+    low = int(ends[0])
+    high = int(ends[-1])
     return (low, high) if 1 <= low <= high <= 65535 else None

@@ -71,7 +71,8 @@ def main() -> None:
     params = module.params
 
     def plan(aws: session.AwsSession) -> Plan:
-        name, ids = params["name"], params["instances"]
+        name = params["name"]
+        ids = params["instances"]
         instances = by_id(aws.instances({"instance-id": ids}), "Instance")
         session.require(ids, instances)
         nodes = ids if params["state"] == "present" else []

@@ -47,7 +47,8 @@ def main() -> None:
     module = AnsibleModule(argument_spec=session.argument_spec(**options), supports_check_mode=True)
     params = module.params
     with fail_on_error(module):
-        aws, ids = session.AwsSession(params), params["instances"]
+        aws = session.AwsSession(params)
+        ids = params["instances"]
         session.require(ids, (each["InstanceId"] for each in aws.instances({"instance-id": ids})))
         snapshot = policy.read(aws, params["name"], ids)
         module.exit_json(changed=False, profiles=snapshot.profiles, policies=snapshot.policies)

@@ -91,9 +91,12 @@ from ..module_utils._unexpected import run_module
 
 def plan(aws: session.AwsSession, params: Mapping[str, Any]) -> Plan:
     """Plan the changes to the security group. An existing group that this cluster did not create is never changed."""
-    name, cluster, members = params["name"], params["cluster"], params["interfaces"]
+    name = params["name"]
+    cluster = params["cluster"]
+    members = params["interfaces"]
     is_wanted = params["state"] == "present"
-    groups, planned = AwsSecurityGroups.for_interfaces(aws, name, members), Plan()
+    groups = AwsSecurityGroups.for_interfaces(aws, name, members)
+    planned = Plan()
     mark = groups.group and groups.group.mark
     if not groups.group or (mark and mark.is_made and mark.cluster == cluster):
         rules = parse_rules(params["rules"]) if is_wanted else ()

@@ -75,7 +75,8 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    stage, request = module.params["stage"], json.loads(base64.b64decode(module.params["request"]).decode("ascii"))
+    stage = module.params["stage"]
+    request = json.loads(base64.b64decode(module.params["request"]).decode("ascii"))
     if module.check_mode and stage != "before":
         module.exit_json(changed=False)
     archive = os.path.join(module.tmpdir, "trial.zip")

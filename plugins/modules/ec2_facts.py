@@ -103,10 +103,8 @@ def gather(get: Callable[[str], str], host: _host.Host, root: Path = Path("/")) 
         "regionInfo": {"regionIdentifier": get("placement/region"), "realmDomainComponent": get("services/domain")},
         "availabilityDomain": get("placement/availability-zone"),
     }
-    fact, files = (
-        _instance_metadata.facts(instance, interfaces, get(f"{_MACS}{macs[0]}/owner-id"), host),
-        address_files(root),
-    )
+    fact = _instance_metadata.facts(instance, interfaces, get(f"{_MACS}{macs[0]}/owner-id"), host)
+    files = address_files(root)
     # nm-cloud-setup writes no file.
     if any(root.glob("etc/systemd/system/*.wants/nm-cloud-setup.*")):
         for address in {IPv4Address(each) for addresses in host.addresses.values() for each in addresses}:

@@ -124,7 +124,8 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    devices, nodes = json.loads(module.params["devices"]), module.params["nodes"]
+    devices = json.loads(module.params["devices"])
+    nodes = module.params["nodes"]
     try:
         if is_installed(devices):
             nodes = [node for node in nodes if not os.access(program(devices[node]), os.X_OK)]

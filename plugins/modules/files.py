@@ -270,7 +270,8 @@ def _apply(module: AnsibleModule) -> Tuple[List[Path], List[Dict[str, str]]]:
     diff = [_file_diff(p, current(p), wanted.get(p), hidden.get(p)) for p in (*written, *stale, *absent)]
     built = []
     for path, program in programs.items():
-        old, new = packed(path), program.parts()
+        old = packed(path)
+        new = program.parts()
         if old != new:
             diff.append(_diff(str(path), _program_summary(old), _program_summary(new)))
             built.append(path)

@@ -312,7 +312,8 @@ class Firewalld:
         dumps = {ipv: self.run(name, check=False) for ipv, name in programs.items() if self._module.get_bin_path(name)}
         if not firewalld.count_foreign_rules(dumps, ()):
             return 0
-        running, saved = self._direct(), self._direct("--permanent")
+        running = self._direct()
+        saved = self._direct("--permanent")
         if running or saved or self.major_version < _SPARES_IPTABLES:
             return firewalld.count_foreign_rules(dumps, running & saved)
         return 0
@@ -577,7 +578,8 @@ def main() -> None:
         supports_check_mode=True,
     )
     node = Firewalld(module)
-    texts, routed = module.params["policies"], module.params["interfaces"]
+    texts = module.params["policies"]
+    routed = module.params["interfaces"]
     try:
         wanted = {name: firewalld.read(text) if text else _NO_RULES for name, text in texts.items()}
     except ValueError as error:

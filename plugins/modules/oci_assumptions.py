@@ -71,7 +71,9 @@ def attempt(network: NetworkApi, made: PrivateIpRecord, vnic_ids: list[str]) -> 
         None if subnet.prohibits_public_ips else network.create_public_ip(subnet.compartment_id, made.id, _NAME, {})
     )
     try:
-        times, moved, listed = [], [], []
+        times = []
+        moved = []
+        listed = []
         for turn in range(1, _MOVES + 1):
             target = vnic_ids[turn % 2]
             began = time.monotonic()
@@ -101,7 +103,8 @@ def main(connect: Callable[[AnsibleModule], session.OciSession] = session.connec
         ),
         supports_check_mode=True,
     )
-    vnic_ids, address = module.params["vnic_ids"], module.params["address"]
+    vnic_ids = module.params["vnic_ids"]
+    address = module.params["address"]
     if len(set(vnic_ids)) != 2:
         module.fail_json(msg=f"vnic_ids = {vnic_ids!r}: expected two VNICs")
     if module.check_mode:

@@ -141,7 +141,9 @@ from ..module_utils._unexpected import run_module
 def run(module: AnsibleModule, connect: Callable[[AnsibleModule], session.OciSession]) -> dict[str, Any]:
     """Create, change or delete the security group, with its rules and VNICs."""
     params = module.params
-    name, compartment_id, vnic_ids = params["name"], params["compartment_id"], params["vnic_ids"]
+    name = params["name"]
+    compartment_id = params["compartment_id"]
+    vnic_ids = params["vnic_ids"]
     request = SecurityGroupRequest.of(params, vnic_ids, MAX_RULES, rule_of)
     cloud = connect(module)
     if not (params["vcn_id"] or params["subnet_id"] or vnic_ids):

@@ -120,11 +120,13 @@ def main(connect: Callable[[AnsibleModule], session.OciSession] = session.connec
     )
     with fail_on_error(module):
         requests = parse(module.params["rules"], predict=module.check_mode)
-        cloud, route_table_id = connect(module), module.params["route_table_id"]
+        cloud = connect(module)
+        route_table_id = module.params["route_table_id"]
 
         def make() -> Plan:
             rules = cloud.routing.route_table(route_table_id).rules
-            before, after = shown(rules, requests), shown(merge(requests, rules), requests)
+            before = shown(rules, requests)
+            after = shown(merge(requests, rules), requests)
             step = Step(route_table_id, before, after, partial(cloud.routing.write, route_table_id, requests))
             result = {r.destination: after[r.destination] for r in requests if r.state == "present"}
             return Plan([] if before == after else [step], result=result, diff={"before": before, "after": after})

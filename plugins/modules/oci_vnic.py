@@ -65,7 +65,8 @@ from ..module_utils._unexpected import run_module
 
 def run(module: AnsibleModule, connect: Callable[[AnsibleModule], session.OciSession]) -> dict[str, Any]:
     """Switch the source/destination check of each VNIC on or off."""
-    wanted, cloud = {"skip_source_dest_check": module.params["skip_source_dest_check"]}, connect(module)
+    wanted = {"skip_source_dest_check": module.params["skip_source_dest_check"]}
+    cloud = connect(module)
 
     def plan() -> Plan:
         vnics = [cloud.network.vnic(vnic_id) for vnic_id in dict.fromkeys(module.params["vnic_ids"])]

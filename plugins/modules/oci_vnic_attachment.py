@@ -199,17 +199,20 @@ def plan(
     cidrs: Mapping[str, list[str]],
 ) -> Plan:
     """Wait for pending attachments, and return the plan that attaches missing VNICs and detaches absent ones."""
-    vnics, busy = attached(cloud.compute, compartment_id, requests), set()
+    vnics = attached(cloud.compute, compartment_id, requests)
+    busy = set()
     before: dict[str, Any] = {}
     after: dict[str, Any] = {}
     todo = Plan(diff={"before": before, "after": after})
     for request in requests:
-        label, vnic = request.label, find(request, vnics)
+        label = request.label
+        vnic = find(request, vnics)
         shown = {key: getattr(vnic or request, key) for key in ("display_name", "private_ip")}
         if vnic is not None:
             before[label] = shown
         if request.state == "present":
-            after[label], todo.result[label] = shown, result(request, vnic, cidrs[request.subnet_id])
+            after[label] = shown
+            todo.result[label] = result(request, vnic, cidrs[request.subnet_id])
             if vnic is None:
                 todo.problems += foreign_groups(cloud, label, request.nsg_ids, request.subnet_id)
                 # OCI can attach VNICs to several instances in parallel, but only one at a time to each instance.

@@ -144,14 +144,17 @@ def read(neutron: Neutron, requests: Sequence[AddressPairRequest]) -> Plan:
     """Read the nodes' Neutron ports, and plan the changes to their allowed address pairs. The result is by port ID."""
     nodes = neutron.node_ports(node for request in requests for node in request.nodes)
     ports = {request: nodes.find(request.nodes, missing_ok=request.state == "absent") for request in requests}
-    plan, before, after = Plan(problems=nodes.problems), {}, {}
+    plan = Plan(problems=nodes.problems)
+    before = {}
+    after = {}
     for port in {port.id: port for found in ports.values() for port in found}.values():
         requested = [request for request in requests if port in ports[request]]
         change = merge(port, *([r.address for r in requested if r.state == state] for state in ("present", "absent")))
         plan.steps += change.steps(neutron)
         plan.problems += change.obstacles(neutron)
         plan.result[port.id] = {**result(change.after), "added": change.added, "removed": change.removed}
-        before[port.id], after[port.id] = shown(port), shown(change.after)
+        before[port.id] = shown(port)
+        after[port.id] = shown(change.after)
     plan.diff = {"before": before, "after": after}
     return plan
 
@@ -164,7 +167,8 @@ def main(connect: Callable[[AnsibleModule], Neutron] = session.connect) -> None:
         supports_check_mode=True,
     )
     with fail_on_error(module):
-        requests, neutron = parse(module.params["pairs"]), connect(module)
+        requests = parse(module.params["pairs"])
+        neutron = connect(module)
         first, last, steps = converge(lambda: read(neutron, requests), neutron.retry, module.check_mode)
         done = {key: {k: port[k] for k in ("added", "removed")} for key, port in first.result.items()}
         routers = neutron.distributed_routers(port["network_id"] for port in last.result.values())

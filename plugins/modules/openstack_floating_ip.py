@@ -178,10 +178,12 @@ def main(connect: Callable[[AnsibleModule], Neutron] = session.connect) -> None:
         ),
         supports_check_mode=True,
     )
-    cluster, network = module.params["cluster"], module.params["network"]
+    cluster = module.params["cluster"]
+    network = module.params["network"]
     with fail_on_error(module):
         requests = parse(module.params["floating_ips"], predict=module.check_mode)
-        nodes, neutron = parse_nodes(module.params["ports"]), connect(module)
+        nodes = parse_nodes(module.params["ports"])
+        neutron = connect(module)
         project = neutron.node_ports(nodes).find_each(nodes)[0].project_id if nodes else neutron.project_id
         converged = converge(
             lambda: read(neutron, cluster, requests, project, network), neutron.retry, module.check_mode

@@ -155,7 +155,8 @@ def read(neutron: Neutron, request: SecurityGroupRequest, nodes: Sequence[NodePo
             f"name = {request.name!r}: expected a group for this cluster alone; somebody else has made it, and it has "
             f"the ports {', '.join(sorted(others))}. Set a name that no group has, and a group is created"
         )
-    made, after = plan.result, shown(plan.result["rules"], plan.result["members"], "port_ids") if plan.result else {}
+    made = plan.result
+    after = shown(plan.result["rules"], plan.result["members"], "port_ids") if plan.result else {}
     plan.diff = {"before": shown(group.rules.values(), group.members, "port_ids") if group else {}, "after": after}
     plan.result = {
         "security_group": {"id": made["id"], "name": made["name"], **after} if made else None,
@@ -183,7 +184,8 @@ def main(connect: Callable[[AnsibleModule], Neutron] = session.connect) -> None:
     with fail_on_error(module):
         members = None if params["ports"] is None else ()
         request = SecurityGroupRequest.of(params, members, MAX_RULES)
-        nodes, neutron = parse_nodes(params["ports"] or ()), connect(module)
+        nodes = parse_nodes(params["ports"] or ())
+        neutron = connect(module)
         converged = converge(lambda: read(neutron, request, nodes), neutron.retry, module.check_mode)
         session.finish(module, converged, joined=converged.first.result["joined"])
 

@@ -207,7 +207,8 @@ def main(connect: Callable[[AnsibleModule], Neutron] = session.connect) -> None:
         supports_check_mode=True,
     )
     with fail_on_error(module):
-        requests, neutron = parse(module.params["vips"]), connect(module)
+        requests = parse(module.params["vips"])
+        neutron = connect(module)
         converged = converge(
             lambda: read(neutron, module.params["cluster"], requests), neutron.retry, module.check_mode
         )

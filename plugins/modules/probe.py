@@ -203,7 +203,8 @@ class Prober:
 
     def finish(self) -> None:
         """Wait for the replies that are still in flight."""
-        end, everything = time.monotonic(), self.series.values()
+        end = time.monotonic()
+        everything = self.series.values()
         self.receive(max(series.reply_timeout() for series in everything))
         deadline = time.monotonic() + LATE + max(series.interval for series in everything)
         while time.monotonic() < deadline and not all(series.is_complete(end) for series in everything):
@@ -301,7 +302,9 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    addresses, token, path = module.params["addresses"], module.params["token"].encode(), module.params["file"]
+    addresses = module.params["addresses"]
+    token = module.params["token"].encode()
+    path = module.params["file"]
     if module.params["listen"]:
         try:
             module.exit_json(changed=False, seen=listen(addresses, token))

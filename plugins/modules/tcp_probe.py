@@ -112,7 +112,8 @@ def survivors(connections: Sequence[socket.socket], seconds: float = _RECOVERY_T
 
     The server's TCP sends the second byte only after the first was acknowledged.
     """
-    count, end = 0, time.monotonic() + seconds
+    count = 0
+    end = time.monotonic() + seconds
     with selectors.DefaultSelector() as waiting:
         for connection in connections:
             # Count down three reads: the first only drains the bytes that were already buffered.
@@ -151,11 +152,9 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    where, count, path = (
-        (module.params["address"], module.params["port"]),
-        module.params["count"],
-        module.params["file"],
-    )
+    where = (module.params["address"], module.params["port"])
+    count = module.params["count"]
+    path = module.params["file"]
     allow_many_files()
     try:
         sockets = connect(where, count) if count else [_listen(where)]

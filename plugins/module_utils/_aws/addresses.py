@@ -72,7 +72,8 @@ def _reservation(vpc: Vpc, address: str) -> str:
 
 
 def _problem(request: AwsVipsRequest, vpc: Vpc, vip: AwsVip, subnet: str, is_marked: bool) -> str:
-    owner, reservation = vpc.owner(vip.address), _reservation(vpc, vip.address)
+    owner = vpc.owner(vip.address)
+    reservation = _reservation(vpc, vip.address)
     tags = vpc.tags(reservation)
     other_cluster = tags.get(CLUSTER_TAG) or tags.get(ADDRESS_TAG + vip.address, "").partition(" ")[0]
     if IPv4Address(vip.address) < vpc.networks[subnet][KEPT_BY_AWS]:
@@ -90,12 +91,16 @@ def _problem(request: AwsVipsRequest, vpc: Vpc, vip: AwsVip, subnet: str, is_mar
 
 def add(plan: AwsPlan, request: AwsVipsRequest, vpc: Vpc, vip: AwsVip, subnet: str, holder: str) -> None:
     """Plan to reserve a VIP's address, and to assign it to the interface `holder` if no interface has it."""
-    address, key = vip.address, ADDRESS_TAG + vip.address
-    own, owner, reservation = marked(vpc, request.cluster).get(address), vpc.owner(address), _reservation(vpc, address)
+    address = vip.address
+    key = ADDRESS_TAG + vip.address
+    own = marked(vpc, request.cluster).get(address)
+    owner = vpc.owner(address)
+    reservation = _reservation(vpc, address)
     if problem := _problem(request, vpc, vip, subnet, bool(own)):
         expected = f"a free address of {vpc.networks[subnet]}"
         plan.problems.append(f"{vip.label}.address = {address!r}: expected {expected}: {problem}")
-    origin, tags = (own.origin if own else owner) if owner else "", vpc.tags(reservation)
+    origin = (own.origin if own else owner) if owner else ""
+    tags = vpc.tags(reservation)
     if owner and not own:
         plan.brought.append(f"the address {address}")
     if reservation and not own:
@@ -108,7 +113,8 @@ def add(plan: AwsPlan, request: AwsVipsRequest, vpc: Vpc, vip: AwsVip, subnet: s
     elif reservation:
         carriers = [reservation]
     else:
-        carriers, tags = [], {**request.tags(vip), **({key: f"{request.cluster} {origin}"} if origin else {})}
+        carriers = []
+        tags = {**request.tags(vip), **({key: f"{request.cluster} {origin}"} if origin else {})}
         parameters = {
             "SubnetId": subnet,
             "Cidr": f"{address}/32",
@@ -128,9 +134,11 @@ def remove(plan: AwsPlan, request: AwsVipsRequest, vpc: Vpc) -> None:
 
     For VIPs that stay, remove the ownership tags from the interfaces of former nodes.
     """
-    found, staying = marked(vpc, request.cluster), {vip.address: vip for vip in request.present}
+    found = marked(vpc, request.cluster)
+    staying = {vip.address: vip for vip in request.present}
     for address in dict.fromkeys([*found, *(vip.address for vip in request.vips)]):
-        own, owner = found.get(address), vpc.owner(address)
+        own = found.get(address)
+        owner = vpc.owner(address)
         origin, carriers = own or AddressMark("", [])
         if address in staying:
             carriers = [key for key in carriers if key in vpc.interfaces and key not in staying[address].interfaces]
@@ -149,7 +157,8 @@ def remove(plan: AwsPlan, request: AwsVipsRequest, vpc: Vpc) -> None:
             )
         for key in carriers:
             if key in vpc.reservations and CLUSTER_TAG in vpc.tags(key):
-                subject, action = f"the reservation of {address}", "ec2:DeleteSubnetCidrReservation"
+                subject = f"the reservation of {address}"
+                action = "ec2:DeleteSubnetCidrReservation"
                 subnet = vpc.reservations[key]["SubnetId"]
                 plan.leftovers.append(plan.delete_step(subject, subnet, action, SubnetCidrReservationId=key))
             else:

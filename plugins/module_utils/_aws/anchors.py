@@ -43,7 +43,8 @@ def add(plan: AwsPlan, request: AwsVipsRequest, vpc: Vpc, vip: AwsVip, taken: se
 
     :param taken: the addresses that a new anchor must not use; this VIP's anchors are added to the set
     """
-    known, anchors = marked(vpc, request.cluster), {}
+    known = marked(vpc, request.cluster)
+    anchors = {}
     for interface in vip.interfaces:
         address = old = known.get((vip.address, interface))
         if address is None or vpc.owner(address) not in (None, interface):
@@ -83,7 +84,8 @@ def remove(plan: AwsPlan, request: AwsVipsRequest, vpc: Vpc, wanted: Mapping[str
         if not request.may_remove(address):
             continue
         if owner := vpc.owner(anchor):
-            delete, user = [removal(plan, anchor, interface)], "" if owner == interface else owner
+            delete = [removal(plan, anchor, interface)]
+            user = "" if owner == interface else owner
             plan_removal(
                 plan, request.cluster, f"the address {anchor}", Mark(request.cluster, True), delete=delete, used_by=user
             )

@@ -23,7 +23,9 @@ class AssumptionProbe:
     """Moves a test address from the first interface to the second, and records in `facts` which assumptions held."""
 
     def __init__(self, aws: AwsSession, interfaces: Sequence[str], address: str) -> None:
-        self._aws, self._interfaces, self._address = aws, interfaces, address
+        self._aws = aws
+        self._interfaces = interfaces
+        self._address = address
         self.facts: dict[str, bool] = {}
         self.move_ms = 0
 
@@ -32,7 +34,8 @@ class AssumptionProbe:
 
         Raises ModuleError.
         """
-        snapshot, address = vpc.read(self._aws, self._interfaces), ip_address(self._address)
+        snapshot = vpc.read(self._aws, self._interfaces)
+        address = ip_address(self._address)
         subnets = {snapshot.networks[snapshot.interfaces[each]["SubnetId"]] for each in self._interfaces}
         table = snapshot.table_of(self._interfaces[0])
         is_kept = any(each["Cidr"] == f"{address}/32" for each in snapshot.reservations.values())

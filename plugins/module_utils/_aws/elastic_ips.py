@@ -65,7 +65,8 @@ def _is_on(found: Object, vip: AwsVip) -> bool:
 
 def _foreign_target(request: AwsVipsRequest, vpc: Vpc, found: Object) -> str:
     """Return the address and interface that use an Elastic IP; "" if it is free or on one of the cluster's VIPs."""
-    private, interface = found.get("PrivateIpAddress"), found.get("NetworkInterfaceId", "")
+    private = found.get("PrivateIpAddress")
+    interface = found.get("NetworkInterfaceId", "")
     anchored = {(anchor, key) for (_address, key), anchor in anchors.marked(vpc, request.cluster).items()}
     is_vip = private in addresses.marked(vpc, request.cluster) or any(private == vip.address for vip in request.vips)
     if not private or (private, interface) in anchored or (is_vip and request.owns(interface)):
@@ -100,7 +101,8 @@ def add(
     """
     found: Object = find(request, vpc, vip) or {}
     mark = {VIP_TAG: f"{vpc.id}/{request.cluster}/{vip.address}"}
-    subject, tags = f"the Elastic IP of {vip.address}", tags_of(found)
+    subject = f"the Elastic IP of {vip.address}"
+    tags = tags_of(found)
     zones = {vpc.subnets[vpc.interfaces[each]["SubnetId"]]["AvailabilityZone"] for each in vip.interfaces}
     groups = {group for zone, group in vpc.border_groups.items() if zone in zones}
     if problem := _problem(request, vpc, vip, found, groups):
@@ -119,7 +121,8 @@ def add(
             plan.brought.append(f"the Elastic IP {found['PublicIp']}")
         origin = {_ORIGIN_TAG: vip.address} if VIP_TAG not in tags and _is_on(found, vip) else {}
         plan.tag(found["AllocationId"], tags, {**mark, **origin})
-    now, private = found.get("PrivateIpAddress"), anchored.get(holder, vip.address)
+    now = found.get("PrivateIpAddress")
+    private = anchored.get(holder, vip.address)
     if now in (vip.address, *anchored.values()):
         return
     step = plan.create_step(
@@ -142,10 +145,14 @@ def remove(plan: AwsPlan, request: AwsVipsRequest, vpc: Vpc) -> None:
     for address, found in marked(vpc, request.cluster):
         if found in used or not request.may_remove(address):
             continue
-        key, tags, private = found["AllocationId"], tags_of(found), found.get("PrivateIpAddress")
-        subject, off = f"the Elastic IP {found['PublicIp']}", []
+        key = found["AllocationId"]
+        tags = tags_of(found)
+        private = found.get("PrivateIpAddress")
+        subject = f"the Elastic IP {found['PublicIp']}"
+        off = []
         if private:
-            link, action = f"the association of {subject}", "ec2:DisassociateAddress"
+            link = f"the association of {subject}"
+            action = "ec2:DisassociateAddress"
             off.append(plan.delete_step(link, private, action, AssociationId=found["AssociationId"]))
         release = plan.delete_step(
             subject, address, "ec2:ReleaseAddress", ("InvalidIPAddress.InUse",), **_release_parameters(found)

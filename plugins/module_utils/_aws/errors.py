@@ -55,13 +55,16 @@ def classify(action: str, error: Exception) -> ApiError | None:
 
 
 def _answered(action: str, error: Any) -> ApiError:
-    body, meta = error.response.get("Error", {}), error.response.get("ResponseMetadata", {})
-    status, code = meta.get("HTTPStatusCode", 0), body.get("Code") or ""
+    body = error.response.get("Error", {})
+    meta = error.response.get("ResponseMetadata", {})
+    status = meta.get("HTTPStatusCode", 0)
+    code = body.get("Code") or ""
     message = (body.get("Message") or "").partition(" Encoded authorization")[0]
     is_busy = code in (*_THROTTLED, "ConcurrentModification") or status == 429 or status >= 500
     remedy = _REMEDIES.get(code) or {401: LOG_IN, 403: _PERMISSIONS, 429: _SLOW_DOWN}.get(status, "")
     if error.operation_name != action.partition(":")[2]:
         # The failed call is not the action itself, but botocore's call to STS or SSO to get credentials.
-        action, remedy = f"The login's {error.operation_name}", _REMEDIES.get(code, LOG_IN)
+        action = f"The login's {error.operation_name}"
+        remedy = _REMEDIES.get(code, LOG_IN)
     kind: Any = "retryable" if is_busy else "refused"
     return ApiError(action, kind, status, code, message, meta.get("RequestId"), remedy=remedy)

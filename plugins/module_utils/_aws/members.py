@@ -52,7 +52,8 @@ def plan_members(
     :param with_policy: the user's IAM roles that have the cluster's policy, to be recorded in tags
     :param staying: instances that keep their tags even as former nodes, because they still hold an address or a route
     """
-    plan, wanted = AwsPlan(aws), dict.fromkeys([_MEMBER_TAG, *(_ROLE_TAG + role for role in with_policy)], cluster)
+    plan = AwsPlan(aws)
+    wanted = dict.fromkeys([_MEMBER_TAG, *(_ROLE_TAG + role for role in with_policy)], cluster)
     for interface in vpc.interfaces:
         tags = vpc.tags(interface)
         old = [key for key, value in tags.items() if key.startswith((_MEMBER_TAG, _ROLE_TAG)) and value == cluster]

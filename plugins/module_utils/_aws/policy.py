@@ -117,7 +117,8 @@ def named_instances(policy: Object) -> list[str]:
 
 def plan_policy(aws: AwsSession, request: InlinePolicyRequest, iam: IamSnapshot) -> Plan:
     """Plan the policy, role and instance profile. The plan's result lists in `roles` the roles that get the policy."""
-    name, plan = request.name, AwsPlan(aws)
+    name = request.name
+    plan = AwsPlan(aws)
     roles = sorted({iam.roles.get(iam.profiles.get(node, name)) or name for node in request.nodes})
     plan.result = {"roles": roles}
     for profile in sorted({iam.profiles.get(node, name) for node in request.nodes} - {name}):
@@ -159,7 +160,8 @@ def _is_ours(request: InlinePolicyRequest, iam: IamSnapshot, role: str) -> bool:
 
 
 def _create(plan: AwsPlan, request: InlinePolicyRequest, iam: IamSnapshot) -> None:
-    name, tags = request.name, as_tags({CLUSTER_TAG: request.cluster})
+    name = request.name
+    tags = as_tags({CLUSTER_TAG: request.cluster})
     for kind, found in (("role", iam.role), ("instance profile", iam.profile)):
         if found and _mark(found) != Mark(request.cluster, True):
             plan.problems.append(f"The {kind} {name}: expected the tag {CLUSTER_TAG}={request.cluster}")
@@ -179,7 +181,8 @@ def _create(plan: AwsPlan, request: InlinePolicyRequest, iam: IamSnapshot) -> No
 
 
 def _write(plan: AwsPlan, request: InlinePolicyRequest, iam: IamSnapshot, role: str) -> None:
-    old, subject = iam.policies.get(role), f"the policy {request.name} of the role {role}"
+    old = iam.policies.get(role)
+    subject = f"the policy {request.name} of the role {role}"
 
     def put_policy_steps(statements: Sequence[Object]) -> list[Step]:
         new = {"Version": _VERSION, "Statement": statements}
@@ -225,17 +228,21 @@ def too_large(role: str, policy: Object, others: Iterable[Object]) -> str:
 
 def _plan_removal(plan: AwsPlan, request: InlinePolicyRequest, iam: IamSnapshot, is_needed: bool) -> None:
     """Plan to detach the cluster's profile from former nodes, and to delete it and its role once no node needs them."""
-    name, ours = request.name, Mark(request.cluster, True)
+    name = request.name
+    ours = Mark(request.cluster, True)
     holders = [each for each, profile in iam.profiles.items() if profile == name and each not in request.nodes]
     foreign = [each for each in holders if request.own is not None and each not in request.own]
     # Leave the profile attached if somebody has added to its role: the instances may rely on those additions.
     if _mark(iam.profile) == ours and not iam.additions:
         for each in (each for each in holders if each not in foreign):
-            action, link = "ec2:DisassociateIamInstanceProfile", iam.associations[each]
+            action = "ec2:DisassociateIamInstanceProfile"
+            link = iam.associations[each]
             plan.leftovers.append(plan.delete_step(f"the profile of {each}", name, action, AssociationId=link))
     if is_needed:
         return
-    user, later, inner = ", ".join([*foreign, *iam.additions]), ("DeleteConflict",), iam.roles.get(name)
+    user = ", ".join([*foreign, *iam.additions])
+    later = ("DeleteConflict",)
+    inner = iam.roles.get(name)
     if iam.profile:
         subject = f"the instance profile {name}"
         steps = [plan.delete_step(subject, name, "iam:DeleteInstanceProfile", later, InstanceProfileName=name)]

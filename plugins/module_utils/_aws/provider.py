@@ -44,7 +44,9 @@ class AwsProvider:
 
     def __init__(self, aws: AwsSession, cluster: ClusterSpec, files: Mapping[str, network_files.Files]) -> None:
         self._files = files
-        self._aws, self._cluster, self.retry = aws, cluster, aws.retry
+        self._aws = aws
+        self._cluster = cluster
+        self.retry = aws.retry
         self._primary_interfaces = [node.interfaces[0].id for node in cluster.nodes]
         self._instances = [node.instance_id for node in cluster.nodes]
         self._group_name = f"cloudvip-{cluster.name}"
@@ -66,7 +68,8 @@ class AwsProvider:
         return f"{self._group_name[: _LONGEST - len(found.id) - 1]}-{found.id}"
 
     def _read(self) -> AwsSnapshot:
-        aws, cluster = self._aws, self._cluster
+        aws = self._aws
+        cluster = self._cluster
         found = vpc.read(aws, [each.id for node in cluster.nodes for each in node.interfaces], cluster.is_removed)
 
         def read_groups() -> AwsSecurityGroups:
@@ -98,7 +101,10 @@ class AwsProvider:
         """
         snapshot = self._planned = self._cached_snapshot or self._read()
         self._cached_snapshot = None
-        aws, cluster, found, plan = self._aws, self._cluster, snapshot.vpc, Plan(names=snapshot.vpc.names)
+        aws = self._aws
+        cluster = self._cluster
+        found = snapshot.vpc
+        plan = Plan(names=snapshot.vpc.names)
         own = {*self._instances, *cluster.former, *snapshot.members}
         request = self._request(snapshot, own)
         self._findings = self._findings or self._check_nodes(found)
@@ -110,8 +116,10 @@ class AwsProvider:
             permissions.statements(cluster, found.partition, [*objects.values(), *more], self._findings.disk_keys)
             for more in (existing.values(), [each for key, each in existing.items() if not request.may_remove(key)])
         )
-        name, nodes = self._policy_name(found), [] if cluster.is_removed else self._instances
-        of_iam, roles = Plan(), members.roles(found, cluster.name)
+        name = self._policy_name(found)
+        nodes = [] if cluster.is_removed else self._instances
+        of_iam = Plan()
+        roles = members.roles(found, cluster.name)
         if snapshot.iam:
             of_iam = policy.plan_policy(
                 aws, policy.InlinePolicyRequest(name, cluster.name, nodes, statements, own, final), snapshot.iam
@@ -156,7 +164,8 @@ class AwsProvider:
 
     def _check_nodes(self, found: vpc.Vpc) -> stops.Findings:
         """Check whether the nodes survive a stop and a reboot. A run does not affect the result, so once is enough."""
-        cluster, findings = self._cluster, stops.check_stop_safety(self._aws, self._cluster, found)
+        cluster = self._cluster
+        findings = stops.check_stop_safety(self._aws, self._cluster, found)
         wanted = [vip.address for vip in cluster.wanted]
         ours = {*(vip.address for vip in cluster.vips), *vips.describe(cluster.name, found)}
         ours.update(anchors.marked(found, cluster.name).values())
@@ -169,7 +178,8 @@ class AwsProvider:
         return findings
 
     def _request(self, snapshot: AwsSnapshot, own: Collection[str]) -> AwsVipsRequest:
-        cluster, found = self._cluster, snapshot.vpc
+        cluster = self._cluster
+        found = snapshot.vpc
         if problems := list(_misplaced(cluster)):
             raise PlanError(problems)
         entries = [
@@ -204,7 +214,8 @@ class AwsProvider:
         return plan
 
     def _cluster_group(self, snapshot: AwsSnapshot) -> Plan:
-        cluster, groups = self._cluster, snapshot.groups
+        cluster = self._cluster
+        groups = snapshot.groups
         if groups and cluster.settings["security"]:
             rules = parse_rules(cluster.rules)
             return groups.plan(

@@ -47,7 +47,8 @@ class AwsVipsRequest:
     @classmethod
     def of(cls, params: Mapping[str, Any]) -> AwsVipsRequest:
         """Build a request from the module's options. Raises PlanError."""
-        vips, problems = [], []
+        vips = []
+        problems = []
         for entry in params["vips"]:
             address = entry["address"]
             named = {"label": entry["label"] or address, "display_name": entry["display_name"] or address}

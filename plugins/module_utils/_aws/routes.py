@@ -71,7 +71,9 @@ def add(plan: AwsPlan, request: AwsVipsRequest, vpc: Vpc, vip: AwsVip, holder: s
     """Plan to tag a VIP's routes as the cluster's, and to create the missing ones with `holder` as their target."""
     known = marked(vpc)
     for table, destination in wanted(request, vpc, vip):
-        route, mark, subject = vpc.route(table, destination), known.get((table, destination)), _name(table, destination)
+        route = vpc.route(table, destination)
+        mark = known.get((table, destination))
+        subject = _name(table, destination)
         problem = _problem(vpc, vip, table, IPv4Network(destination))
         if problem := problem or _not_free(request, vpc, vip, (table, destination), mark):
             plan.problems.append(f"{vip.label}: {subject}: expected {problem}")
@@ -144,7 +146,8 @@ def remove(plan: AwsPlan, request: AwsVipsRequest, vpc: Vpc, routes: Sequence[Ro
         if cluster != request.cluster or not request.may_remove(address) or (table, destination) in routes:
             continue
         if route := vpc.route(table, destination):
-            subject, now = _name(table, destination), target(route)
+            subject = _name(table, destination)
+            now = target(route)
             where: Object = {"RouteTableId": table, "DestinationCidrBlock": destination}
             is_displaced = origin != now and origin in vpc.interfaces and not request.stays
             back = plan.create_step(subject, origin, "ec2:ReplaceRoute", **where, NetworkInterfaceId=origin)

@@ -22,7 +22,8 @@ from .vpc import by_id
 
 # _USED_TAG replaces CLUSTER_TAG on a group that the user brought. _DETAILS_TAG lists the members that the cluster
 # added.
-_USED_TAG, _DETAILS_TAG = "cloudvip-used-by", "cloudvip-details"
+_USED_TAG = "cloudvip-used-by"
+_DETAILS_TAG = "cloudvip-details"
 _MAX_RULES = 60
 _SIDES = {"ingress": "IpPermissions", "egress": "IpPermissionsEgress"}
 _PEERS = {
@@ -77,13 +78,17 @@ def _names_an_object(rule: SecurityRule) -> bool:
 
 def _permission(group: str, rule: SecurityRule) -> Object:
     low, high = rule.ports or _ALL_PORTS.get(rule.protocol, (-1, -1))
-    key, peer = "IpRanges", {"CidrIp": rule.peer}
+    key = "IpRanges"
+    peer = {"CidrIp": rule.peer}
     if rule.peer.startswith("pl-"):
-        key, peer = "PrefixListIds", {"PrefixListId": rule.peer}
+        key = "PrefixListIds"
+        peer = {"PrefixListId": rule.peer}
     elif "/" not in rule.peer:
-        key, peer = "UserIdGroupPairs", {"GroupId": group if rule.peer == SELF else rule.peer}
+        key = "UserIdGroupPairs"
+        peer = {"GroupId": group if rule.peer == SELF else rule.peer}
     elif ":" in rule.peer:
-        key, peer = "Ipv6Ranges", {"CidrIpv6": rule.peer}
+        key = "Ipv6Ranges"
+        peer = {"CidrIpv6": rule.peer}
     return {
         "IpProtocol": _NAMES.get(rule.protocol, rule.protocol),
         **({} if rule.protocol == "all" else {"FromPort": low, "ToPort": high}),
@@ -115,7 +120,9 @@ class AwsSecurityGroups:
     def __init__(
         self, aws: AwsSession, name: str, interfaces: Mapping[str, Object], written: dict[str, list[str]] | None = None
     ) -> None:
-        self._aws, self._interfaces, self._written = aws, interfaces, {} if written is None else written
+        self._aws = aws
+        self._interfaces = interfaces
+        self._written = {} if written is None else written
         self._vpc = next(iter(interfaces.values()))["VpcId"]
         self._all = with_tags(partial(aws.find, "SecurityGroups"), {"vpc-id": [self._vpc]})
         self.group = next((self._read(each) for each in self._all if each["GroupName"] == name), None)
@@ -129,7 +136,8 @@ class AwsSecurityGroups:
         return cls(aws, name, {**own, **by_id(every, "NetworkInterface")})
 
     def _read(self, found: ApiResponse) -> SecurityGroupState:
-        key, mark = found["GroupId"], _mark_of(found)
+        key = found["GroupId"]
+        mark = _mark_of(found)
         is_purged = bool(mark and PORTS in mark.details)
         rules = {repr(rule): rule for rule in _rules_of(found) if is_purged or not _names_an_object(rule)}
         return SecurityGroupState(key, found["GroupName"], rules, self._members(key), mark)

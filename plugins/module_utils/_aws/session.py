@@ -164,7 +164,8 @@ class AwsSession:
             if service not in self._clients:
                 once = botocore.config.Config(retries={"total_max_attempts": 1}, connect_timeout=5, read_timeout=30)
                 self._clients[service] = self._session.client(service, verify=self._ca_bundle, config=once)
-            client, method = self._clients[service], botocore.xform_name(name)
+            client = self._clients[service]
+            method = botocore.xform_name(name)
             answer: Object = (
                 client.get_paginator(method).paginate(**parameters).build_full_result()
                 if client.can_paginate(method)

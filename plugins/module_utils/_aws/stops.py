@@ -46,10 +46,8 @@ class StopChecker:
 
     def obstacles(self, found: Object) -> Iterator[str]:
         """Yield the reasons why fencing could not stop an instance."""
-        action, parameters = (
-            "ec2:DescribeInstanceAttribute",
-            {"InstanceId": found["InstanceId"], "Attribute": "disableApiStop"},
-        )
+        action = "ec2:DescribeInstanceAttribute"
+        parameters = {"InstanceId": found["InstanceId"], "Attribute": "disableApiStop"}
         protection = self._try(action, lambda: self._aws.call(action, parameters))
         if protection is not None and protection["DisableApiStop"]["Value"]:
             yield "has stop protection"
@@ -100,7 +98,9 @@ class StopChecker:
 
 def check_stop_safety(aws: AwsSession, cluster: ClusterSpec, vpc: Vpc) -> Findings:
     """Return errors and warnings about the effects of stopping the nodes, and the KMS keys needed to restart them."""
-    checker, found, is_fenced = StopChecker(aws), Findings([], [], []), cluster.model["fencing"] == "aws"
+    checker = StopChecker(aws)
+    found = Findings([], [], [])
+    is_fenced = cluster.model["fencing"] == "aws"
     for node in cluster.nodes:
         first = vpc.interfaces[node.interfaces[0].id]
         # In a Wavelength Zone, the association has a carrier IP in place of a public one.

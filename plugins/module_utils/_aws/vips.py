@@ -30,7 +30,9 @@ def plan_vips(aws: AwsSession, request: AwsVipsRequest, vpc: Vpc) -> Plan:
     taken = {*(vip.address for vip in request.vips), *anchors.marked(vpc, request.cluster).values()}
     found: dict[str, dict[str, Any]] = {}
     for vip in request.present:
-        subnet, holder, public = vpc.subnet_of(vip), _holder(request, vpc, vip), elastic_ips.find(request, vpc, vip)
+        subnet = vpc.subnet_of(vip)
+        holder = _holder(request, vpc, vip)
+        public = elastic_ips.find(request, vpc, vip)
         if subnet:
             addresses.add(plan, request, vpc, vip, subnet, holder)
         routes.add(plan, request, vpc, vip, holder)
@@ -104,7 +106,8 @@ def _address_limit_problems(vpc: Vpc, needed: Mapping[str, Collection[str]]) -> 
 
 
 def _switching(plan: AwsPlan, interface: str, is_on: bool) -> Step:
-    subject, action = f"the source/destination check of {interface}", "ec2:ModifyNetworkInterfaceAttribute"
+    subject = f"the source/destination check of {interface}"
+    action = "ec2:ModifyNetworkInterfaceAttribute"
     step = plan.create_step(subject, is_on, action, NetworkInterfaceId=interface, SourceDestCheck={"Value": is_on})
     return step._replace(before=not is_on)
 
@@ -132,6 +135,7 @@ def _switch_checks_on(plan: AwsPlan, request: AwsVipsRequest, vpc: Vpc, needed: 
             if routes.target(route) == interface and (table, destination_of(route)) not in ours
         }
         if not found["SourceDestCheck"]:
-            step, mark = _switching(plan, interface, is_on=True), Mark(request.cluster, True)
+            step = _switching(plan, interface, is_on=True)
+            mark = Mark(request.cluster, True)
             plan_removal(plan, request.cluster, step.subject, mark, delete=[step], used_by=", ".join(sorted(others)))
         plan.leftovers += plan.untag_steps(interface, vpc.tags(interface), [FORWARDING_TAG])

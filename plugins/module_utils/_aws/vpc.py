@@ -168,7 +168,8 @@ def read(aws: AwsSession, interfaces: Sequence[str], is_removed: bool = False) -
     where = {"vpc-id": {each["VpcId"] for each in own.values()}}
     if len(where["vpc-id"]) != 1:
         raise PlanError([f"expected all nodes in one VPC, they are in {' and '.join(sorted(where['vpc-id']))}"])
-    (vpc,), account = aws.find("Vpcs", where), next(iter(own.values()))["OwnerId"]
+    (vpc,) = aws.find("Vpcs", where)
+    account = next(iter(own.values()))["OwnerId"]
     instances = aws.instances({"instance-id": set(map(instance_of, own.values())) - {""}})
     types = {each["InstanceId"]: each["InstanceType"] for each in instances}
     described = aws.find("InstanceTypes", {"instance-type": types.values()})
@@ -178,7 +179,8 @@ def read(aws: AwsSession, interfaces: Sequence[str], is_removed: bool = False) -
     zones = {"zone-name": [subnets[key]["AvailabilityZone"] for key in used]}
     reservations: list[ApiResponse] = []
     for key, subnet in subnets.items():
-        listing, is_used = partial(with_tags, partial(_reservations, aws, key), {}), key in used
+        listing = partial(with_tags, partial(_reservations, aws, key), {})
+        is_used = key in used
         if is_used:
             subnet.require("CidrBlock")
         if is_used and subnet["OwnerId"] == account:

@@ -135,7 +135,8 @@ class ClusterSpec:
     @classmethod
     def of(cls, given: Mapping[str, Any]) -> ClusterSpec:
         """Build a ClusterSpec from the module option `cluster`, which the controller's `CloudRequest` fills in."""
-        model, is_removed = given["model"], given["is_removed"]
+        model = given["model"]
+        is_removed = given["is_removed"]
         vips = [*(vip for group in model["groups"] for vip in group["vips"]), *model["absent"]]
         nodes = [
             NodeSpec(

@@ -47,7 +47,8 @@ def plan_port_groups(cluster: ClusterSpec, cloud: PortGroups, joining: Collectio
     if not (cluster.settings["security"] or cluster.is_removed):
         text = "The security group {0.name} ({0.id}) stays as it is: cloudvip_{1}_security is false."
         return Plan(notes=[text.format(group, cluster.model["cloud"]) for group in cloud.found])
-    plan, spare = Plan(result={"groups": []}), list(cloud.found)
+    plan = Plan(result={"groups": []})
+    spare = list(cloud.found)
     for name, vips, group in _matched(cluster, cloud):
         members = [each.id for each in vips[0].interfaces.values() if each.id in cloud.interfaces]
         rules = list(dict.fromkeys(cloud.normalise(_rule(port)) for vip in vips for port in vip.ports))
@@ -71,7 +72,8 @@ def _matched(cluster: ClusterSpec, cloud: PortGroups) -> Iterator[tuple[str, lis
     sharing: dict[frozenset[str], list[VipSpec]] = {}
     for vip in (vip for vip in cluster.wanted if vip.ports):
         sharing.setdefault(frozenset(each.id for each in vip.interfaces.values()), []).append(vip)
-    free, matches = list(cloud.found), {}
+    free = list(cloud.found)
+    matches = {}
     for members in sharing:
         if group := next((each for each in free if members.intersection(each.joined)), None):
             matches[members] = group

@@ -59,7 +59,8 @@ def run_step(cluster: ClusterSpec, provider: Provider, step: str, check_mode: bo
     if step == "members":
         return {"changed": False}
     converged = converge(provider.plan, provider.retry, check_mode, [phase for phase in PHASES if phase == step])
-    first, last = converged.first, converged.last
+    first = converged.first
+    last = converged.last
     public = first.result["public"]
     return {
         **converged.result,
@@ -84,7 +85,8 @@ def _named(texts: Iterable[str], cluster: ClusterSpec, plan: Plan, needs_ids: bo
 
 def membership_problems(cluster: ClusterSpec, provider: Provider) -> list[str]:
     """Return errors if another cluster has the same name, or if the inventory omits a member that still exists."""
-    own, members = {node.instance_id for node in cluster.nodes}, set(provider.members())
+    own = {node.instance_id for node in cluster.nodes}
+    members = set(provider.members())
     others = set() if own & members else members - set(cluster.former)
     if others and (living := sorted(provider.existing(others))):
         return [

@@ -10,7 +10,8 @@ from typing import Any, NamedTuple
 from .._cloud_errors import ModuleError
 from .._security_rules import Ports
 
-LIST, GROUP = "security list", "security group"
+LIST = "security list"
+GROUP = "security group"
 
 
 class Rule(NamedTuple):

@@ -17,7 +17,8 @@ from .steps import Plan, Step
 
 # The details of a group's ownership mark are its purpose, then the ID suffix of each member that the cluster added.
 # The purpose is the traffic between the nodes, or the VIPs' `ports`.
-_MEMBERS, PORTS = "members", "ports"
+_MEMBERS = "members"
+PORTS = "ports"
 
 
 @dataclass(frozen=True)
@@ -137,7 +138,8 @@ def plan_group(api: SecurityGroupApi, request: SecurityGroupRequest, found: Sequ
 
     :param found: the candidate groups, as returned by `choose`
     """
-    plan, group = Plan(), next(iter(found), None)
+    plan = Plan()
+    group = next(iter(found), None)
     subject = f"the security group {group.name if group else request.name}"
     if len(found) > 1:
         ids = ", ".join(each.id for each in found)

@@ -81,7 +81,8 @@ def read(text: str) -> FirewalldPolicy:
     ]
     rich_rules = [" ".join(_words(rule)) for rule in policy.iterfind("rule")]
     allowed = [" ".join(_words(each)) for each in policy if each.tag in ("service", "port", "protocol")]
-    priority, target = int(policy.get("priority", -1)), policy.get("target", "")
+    priority = int(policy.get("priority", -1))
+    target = policy.get("target", "")
     return FirewalldPolicy(
         rich_rules, egress == ["HOST"], ingress, egress, priority, target, sources, interfaces, allowed
     )
@@ -92,7 +93,8 @@ def settings(answer: str) -> FirewalldPolicy:
     ingress, egress, sources, interfaces = (
         sorted(list_setting(answer, name)) for name in ("ingress_zones", "egress_zones", "sources", "interfaces")
     )
-    priority, target = re.search(r'"priority" i (-?\d+)', answer), re.search(r'"target" s "([^"]*)"', answer)
+    priority = re.search(r'"priority" i (-?\d+)', answer)
+    target = re.search(r'"target" s "([^"]*)"', answer)
     listed = re.search(r'"ports" a\(ss\) (\d+) (.*)', answer, re.DOTALL)
     ports = quoted_strings(listed.group(2))[: 2 * int(listed.group(1))] if listed else []
     allowed = [
@@ -101,7 +103,8 @@ def settings(answer: str) -> FirewalldPolicy:
         *(f'protocol value="{name}"' for name in list_setting(answer, "protocols")),
     ]
     rich_rules = [*rules(answer), *list_setting(answer, "rules_str")]
-    number, word = int(priority.group(1)) if priority else 0, target.group(1) if target else ""
+    number = int(priority.group(1)) if priority else 0
+    word = target.group(1) if target else ""
     return FirewalldPolicy(rich_rules, egress == ["HOST"], ingress, egress, number, word, sources, interfaces, allowed)
 
 
@@ -276,6 +279,7 @@ def count_foreign_rules(dumps: Mapping[str, str], direct: Iterable[str]) -> int:
     :param direct: the lines in which firewall-cmd lists direct chains, rules and passthroughs
     """
     loaded = Counter((ipv, chain) for ipv, dump in dumps.items() for chain in re.findall(r"(?m)^-A (\S+)", dump))
-    rule, passthrough = r"(\w+) \w+ (\S+) -?\d+ ", r"(\w+) (?:.*? )??(?:-A|-I|--append|--insert) (\S+)"
+    rule = r"(\w+) \w+ (\S+) -?\d+ "
+    passthrough = r"(\w+) (?:.*? )??(?:-A|-I|--append|--insert) (\S+)"
     own = (re.match(rule, line) or re.match(passthrough, line) for line in direct)
     return sum((loaded - Counter((found[1], found[2]) for found in own if found)).values())

@@ -174,7 +174,8 @@ def edit(
     for chain, place, rule in table.listing.own():
         places.setdefault(chain, []).extend([place] * (rule.number not in deleted))
     for new in missing:
-        chain, place = new.wanted.chain, new.wanted.place
+        chain = new.wanted.chain
+        place = new.wanted.place
         own_before = sum(each <= place for each in places.setdefault(chain, []))
         places[chain].append(place)
         commands.append(f"-I {chain[1]} {min(place, len(table.listing.owners(chain))) + own_before + 1} {new.line}")

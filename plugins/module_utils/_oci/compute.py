@@ -15,7 +15,9 @@ from .item import Item, require_known
 from .network import NetworkApi
 from .vnic_attachment import AttachedVnic, VnicAttachment, VnicAttachmentRequest
 
-_ATTACHING, ATTACHED, _DETACHED = "ATTACHING", "ATTACHED", "DETACHED"
+_ATTACHING = "ATTACHING"
+ATTACHED = "ATTACHED"
+_DETACHED = "DETACHED"
 
 
 class ComputeApi(Caller):

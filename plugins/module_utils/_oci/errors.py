@@ -133,7 +133,8 @@ def classify(oci: Any, operation: str, error: Exception) -> OciError | None:
     """Return the OciError for an SDK exception, or None if it is neither an API error nor a network error."""
     if isinstance(error, oci.exceptions.ServiceError):
         # Errors from an identity domain have no code, and carry their message in `detail`.
-        status, code = int(error.status), str(error.code or "")
+        status = int(error.status)
+        code = str(error.code or "")
         message = str(error.message or error.args[0].get("detail", ""))
         return OciError(operation, _kind(status, code, message), status, code, message, error.request_id)
     if isinstance(error, (oci.exceptions.RequestException, oci.exceptions.ConnectTimeout)):

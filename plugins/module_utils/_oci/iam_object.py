@@ -113,7 +113,8 @@ def _text(fields: Fields) -> str:
 
 def plan(store: Store[T], request: IamObjectRequest, current: T | None) -> Plan:
     """Plan to create, update or delete the object. If it is wanted, the plan's result has its ID, name and fields."""
-    subject, before = f"the {request.kind} {request.name}", {} if current is None else current.fields
+    subject = f"the {request.kind} {request.name}"
+    before = {} if current is None else current.fields
     if request.state == "absent":
         steps = (
             []

@@ -57,7 +57,8 @@ class Item:
     def __init__(
         self, operation: str, model: Any, etag: str | None = None, reread: Callable[[], Item | None] | None = None
     ) -> None:
-        self.operation, self.etag = operation, etag
+        self.operation = operation
+        self.etag = etag
         self._model = model
         self._reread = reread
 

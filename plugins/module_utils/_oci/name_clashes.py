@@ -48,7 +48,8 @@ def group_problems(
     """
     if not found:
         return []
-    rule, label = found["matching_rule"], f"oci_dynamic_group = {name!r}"
+    rule = found["matching_rule"]
+    label = f"oci_dynamic_group = {name!r}"
     if is_own(found, description):
         others = instances_of(rule)
         if set(others) & set(instances.values()):

@@ -157,8 +157,10 @@ class NetworkApi(Caller):
         if not cidrs:
             raise item.missing("cidr_block")
         is_private = bool(item.get("prohibit_public_ip_on_vnic"))
-        lists, name = item.get_or_unknown("security_list_ids"), item.get("display_name") or ""
-        vcn_id, compartment_id = item.require("vcn_id"), item.require("compartment_id")
+        lists = item.get_or_unknown("security_list_ids")
+        name = item.get("display_name") or ""
+        vcn_id = item.require("vcn_id")
+        compartment_id = item.require("compartment_id")
         return OciSubnet(subnet_id, vcn_id, compartment_id, is_private, cidrs, lists, name, item.get("route_table_id"))
 
     def routes(self, vcn_id: str, compartment_id: str) -> list[ListedRouteRule]:
@@ -166,7 +168,9 @@ class NetworkApi(Caller):
         found = []
         for listed in self._list("ListRouteTables", "list_route_tables", compartment_id, vcn_id=vcn_id):
             table = self._completed(listed, "GetRouteTable", "get_route_table")
-            key, name, rules = table.require("id"), table.get("display_name") or "", rules_of(table)
+            key = table.require("id")
+            name = table.get("display_name") or ""
+            rules = rules_of(table)
             # The listing may omit a rule's description, which can hold a cluster's ownership mark. Fetch the table
             # then.
             if (
@@ -301,7 +305,8 @@ def _vnic(item: Item) -> Vnic:
 
 
 def _private_ip(item: Item, kind: Family) -> PrivateIpRecord:
-    state, lifetime = item.get("ip_state"), item.get("lifetime")
+    state = item.get("ip_state")
+    lifetime = item.get("lifetime")
     # Only a reserved private IP can be unassigned. Regions without reservations send neither ip_state nor lifetime.
     is_unassigned = item.get("vnic_id") is None and (state == "AVAILABLE" or (state is None and lifetime == RESERVED))
     length = item.get("cidr_prefix_length")

@@ -64,10 +64,8 @@ def too_many_groups(vnic_id: str, count: int, joins: int) -> str:
 def foreign_groups(cloud: OciSession, label: str, group_ids: Iterable[str], subnet_id: str) -> Iterator[str]:
     """Yield an error for each group that a VNIC in this subnet cannot join. `label` names the entry with `nsg_ids`."""
     for key in group_ids:
-        vcn_id, expected = (
-            none_if_not_found(partial(cloud.security.vcn_of, key)),
-            cloud.network.subnet(subnet_id).vcn_id,
-        )
+        vcn_id = none_if_not_found(partial(cloud.security.vcn_of, key))
+        expected = cloud.network.subnet(subnet_id).vcn_id
         if vcn_id != expected:
             found = (
                 f"this one is in {vcn_id}" if vcn_id else "this one does not exist, or the controller may not read it"

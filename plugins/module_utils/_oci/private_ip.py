@@ -82,7 +82,8 @@ class PrivateIpRequest:
     @classmethod
     def from_param(cls, index: int, param: Mapping[str, Any], cluster: str | None = None) -> PrivateIpRequest:
         """Parse one entry of the module option `private_ips`. Raises a PlanError that lists all its problems."""
-        label, given = param["label"] or f"private_ips[{index}].address", param["address"]
+        label = param["label"] or f"private_ips[{index}].address"
+        given = param["address"]
         problems = []
         try:
             given = str(ip_address(given))
@@ -175,7 +176,8 @@ def plan(
     # A region supports reserved private IPs entirely or not at all, so one private IP with a lifetime proves it.
     reserving = any(p.lifetime is not None for p in current) if current else None
     for request in requests:
-        address, existing = request.address, found.get((str(request.subnet_id), request.address))
+        address = request.address
+        existing = found.get((str(request.subnet_id), request.address))
         if existing is not None:
             todo.problems += filter(None, [_problem(request, existing, references, instances)])
             before[address] = _diff_fields(request, existing.shown())
@@ -215,7 +217,8 @@ def _new(todo: Plan, network: NetworkApi, request: PrivateIpRequest, reserving: 
 
 def _keep(todo: Plan, network: NetworkApi, request: PrivateIpRequest, found: PrivateIpRecord) -> dict[str, Any]:
     """Plan to update an existing private IP, and return its future state."""
-    tags, mark = {**found.tags, **request.tags}, mark_of(found.tags)
+    tags = {**found.tags, **request.tags}
+    mark = mark_of(found.tags)
     if request.cluster and mark is None:
         todo.brought.append(f"the private IP {found.address}")
         # Record the original VNIC and lifetime in the tag, so that they can be restored for the user later.
@@ -238,7 +241,8 @@ def _plan_removal(
     todo: Plan, network: NetworkApi, request: PrivateIpRequest, found: PrivateIpRecord, instances: Mapping[str, str]
 ) -> bool:
     """Plan to delete an unwanted private IP, or to restore it if the user brought it. Return whether it is deleted."""
-    subject, mark = f"the private IP {found.address}", mark_of(found.tags)
+    subject = f"the private IP {found.address}"
+    mark = mark_of(found.tags)
     restore = []
     if mark and request.stays and found.vnic_id:
         lifetime = mark.details[-1] if mark.details and found.lifetime else found.lifetime
@@ -262,7 +266,8 @@ def _plan_removal(
 
 def _update_steps(network: NetworkApi, found: PrivateIpRecord, wanted: Mapping[str, Any]) -> list[Step]:
     changes = {key: value for key, value in wanted.items() if value != getattr(found, key)}
-    before, apply = {key: getattr(found, key) for key in changes}, partial(network.update_private_ip, found, changes)
+    before = {key: getattr(found, key) for key in changes}
+    apply = partial(network.update_private_ip, found, changes)
     subject = f"{'the name of ' if set(changes) == {'display_name'} else ''}the private IP {found.address}"
     return [Step(subject, before, changes, apply, affects_service=False)] if changes else []
 
@@ -278,7 +283,8 @@ def _problem(
     references: Mapping[str, Sequence[Reference]],
     instances: Mapping[str, str],
 ) -> str | None:
-    subject, mark = f"{request.label} = {request.address!r}", mark_of(found.tags)
+    subject = f"{request.label} = {request.address!r}"
+    mark = mark_of(found.tags)
     other = mark if mark and request.cluster not in (None, mark.cluster) else None
     if is_used_by_others(request, found):
         if request.state == "absent" and request.cluster:

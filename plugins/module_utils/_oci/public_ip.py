@@ -44,7 +44,8 @@ def parse(params: Iterable[Mapping[str, Any]], predict: bool) -> tuple[PublicIpR
     requests: list[PublicIpRequest] = []
     problems: list[str] = []
     for index, param in enumerate(params):
-        name, private_ip_id = param["display_name"], param["private_ip_id"] or None
+        name = param["display_name"]
+        private_ip_id = param["private_ip_id"] or None
         label = param["label"] or f"public_ips[{index}].display_name"
         subject = f"{label} = {name!r}"
         for duplicate in requests:
@@ -98,7 +99,8 @@ def plan_assignment(
     renames: bool = False,
 ) -> dict[str, Any]:
     """Plan to assign the public IP `found`, or a new one if it is None. Return the public IP's future state."""
-    name, private_ip_id = request.display_name, request.private_ip_id
+    name = request.display_name
+    private_ip_id = request.private_ip_id
     is_assigned = found is not None and private_ip_id is not None and found.private_ip_id == private_ip_id
     if not is_assigned and request.subnet_id and network.subnet(request.subnet_id).prohibits_public_ips:
         expected = f"expected a subnet that allows public IPs; {request.subnet_id} prohibits them"
@@ -124,7 +126,8 @@ def plan_assignment(
 def update_steps(network: NetworkApi, found: PublicIp, wanted: Mapping[str, Any]) -> list[Step]:
     """Return a list with the step that updates a public IP to the `wanted` values; empty if nothing differs."""
     changes = {key: value for key, value in wanted.items() if value != getattr(found, key)}
-    before, apply = {key: getattr(found, key) for key in changes}, partial(network.update_public_ip, found, changes)
+    before = {key: getattr(found, key) for key in changes}
+    apply = partial(network.update_public_ip, found, changes)
     return (
         [Step(f"the public IP {found.address}", before, changes, apply, "private_ip_id" in changes)] if changes else []
     )

@@ -27,7 +27,8 @@ class RouteTableApi(Caller):
         return RouteTable(route_table_id, rules, table.etag, table.get("display_name") or "")
 
     def _listed_rules(self, route_table_id: str, table: Item) -> list[RouteRule]:
-        compartment_id, vcn_id = table.require("compartment_id"), table.require("vcn_id")
+        compartment_id = table.require("compartment_id")
+        vcn_id = table.require("vcn_id")
         listed = self._list("ListRouteTables", "list_route_tables", compartment_id, vcn_id=vcn_id)
         return [rule for each in listed if each.require("id") == route_table_id for rule in rules_of(each)]
 

@@ -91,18 +91,17 @@ class SecurityApi(Caller):
         groups = []
         for listed in (each for each in [*found, *elsewhere] if each.get("lifecycle_state") not in _GONE):
             item = self._completed(listed, "GetNetworkSecurityGroup", "get_network_security_group")
-            key, tags, own_name = (
-                item.require("id"),
-                item.get_or_unknown("freeform_tags"),
-                item.get_or_unknown("display_name"),
-            )
+            key = item.require("id")
+            tags = item.get_or_unknown("freeform_tags")
+            own_name = item.get_or_unknown("display_name")
             is_named = name is None or (is_known(own_name) and own_name == name)
             # If the tags are missing, skip the group only if it lacks cluster rules: it could be our group, renamed.
             if not (is_named or is_known(tags) or any(is_peer_rule(r.shown()) for r in self._rules(key).values())):
                 continue
             mark = mark_of(tags)
             if is_named or (mark and mark.cluster == cluster):
-                shown, vcn = own_name if is_known(own_name) else "", vcn_id or item.require("vcn_id")
+                shown = own_name if is_known(own_name) else ""
+                vcn = vcn_id or item.require("vcn_id")
                 group = VcnGroup(key, shown, self._rules(key), self._vnic_ids(key), mark, vcn_id=vcn)
                 groups.append(replace(group, compartment_id=listed.get("compartment_id") or ""))
         return groups
@@ -249,8 +248,10 @@ def _rule(item: Item, group_id: str) -> SecurityRule:
     direction = item.get("direction") or item.require("direction")
     end = _ENDS.get(direction.lower())
     peer = item.require(end) if end else ""
-    (ports, source_ports), icmp = _port_ranges(item), item.part("icmp_options")
-    protocol, description = item.require("protocol"), item.get("description") or ""
+    (ports, source_ports) = _port_ranges(item)
+    icmp = item.part("icmp_options")
+    protocol = item.require("protocol")
+    description = item.get("description") or ""
     return rule_of(
         SecurityRule(direction.lower(), protocol, SELF if peer == group_id else peer, ports, description),
         bool(item.get("is_stateless")),

@@ -96,7 +96,8 @@ class OciSession:
             raise ModuleError(f"Cannot authenticate with auth_type {params['auth_type']!r}: {reason}") from error
 
     def _principal(self) -> tuple[dict[str, Any], Any]:
-        oci, params = self._oci, self._params
+        oci = self._oci
+        params = self._params
         region = {"region": params["region"]} if params["region"] else {}
         if params["auth_type"] == "instance_principal":
             signer = oci.auth.signers.InstancePrincipalsSecurityTokenSigner()

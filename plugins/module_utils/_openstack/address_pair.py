@@ -99,7 +99,8 @@ def parse(params: Iterable[Mapping[str, Any]]) -> tuple[AddressPairRequest, ...]
     requests: dict[str, AddressPairRequest] = {}
     problems = []
     for index, param in enumerate(params):
-        label, given = param["label"] or f"pairs[{index}].address", param["address"]
+        label = param["label"] or f"pairs[{index}].address"
+        given = param["address"]
         try:
             address = canonical(given)
             nodes = tuple(NodePort.from_param(port) for port in param["ports"])

@@ -55,7 +55,8 @@ class FencingCredential:
         Raises PlanError for a password login, for disabled TLS verification and, if `require_access_rules`, for a
         credential without access rules or, with `only_named_servers`, with rules for all servers.
         """
-        region, session = self._connection.config, self._connection.session
+        region = self._connection.config
+        session = self._connection.session
         access = self._call("Authentication", lambda: session.auth.get_access(session))
         auth = region.config["auth"]
         if not access.application_credential_id:
@@ -114,7 +115,8 @@ class FencingCredential:
             answer = self._connection.session.get(f"{endpoint}/servers/{server_id}", raise_exc=False)
             raise_from_response(answer)
 
-        problems, is_refused = [], False
+        problems = []
+        is_refused = False
         for name, server_id in self._servers.items():
             try:
                 self._call("Show server", partial(show, server_id))

@@ -55,7 +55,9 @@ def parse(params: Iterable[Mapping[str, Any]], predict: bool) -> tuple[FloatingI
     requests: dict[str, FloatingIpRequest] = {}
     problems = []
     for index, param in enumerate(params):
-        name, port_id, address = param["name"], param["port_id"] or None, param["address"] or None
+        name = param["name"]
+        port_id = param["port_id"] or None
+        address = param["address"] or None
         label = param["label"] or f"floating_ips[{index}].name"
         request = FloatingIpRequest(name, address, port_id, param["subnet_id"] or None, param["state"], label)
         if name in requests:
@@ -82,8 +84,11 @@ class FloatingIps:
         project_id: str,
         network: str | None,
     ) -> None:
-        self._neutron, self._cluster, self._requests = neutron, cluster, requests
-        self._project_id, self._network = project_id, network
+        self._neutron = neutron
+        self._cluster = cluster
+        self._requests = requests
+        self._project_id = project_id
+        self._network = network
         found = neutron.floating_ips(project_id=project_id)
         # Also search by port: an administrator can assign a floating IP that belongs to another project.
         if bare := {r.port_id for r in requests if r.state != "kept"} - {None, *(ip.port_id for ip in found)}:
@@ -153,7 +158,8 @@ class FloatingIps:
             self._create(plan, request)
 
     def _keep(self, plan: Plan, request: FloatingIpRequest, found: FloatingIp) -> None:
-        subject, moves = f"the floating IP {found.address}", not found.port_id or found.port_id != request.port_id
+        subject = f"the floating IP {found.address}"
+        moves = not found.port_id or found.port_id != request.port_id
         more = [*marks(self._cluster, request.name), *([_ASSIGNED] if moves and not is_made(found) else [])]
         # Do not tag a floating IP that somebody else has assigned to the VIP.
         tags = with_marks(found, *more) if found in self.own else found.tags
@@ -172,7 +178,8 @@ class FloatingIps:
         except ValueError as error:
             plan.problems.append(f"{request}: {error}")
             return
-        tags, apply = marks(self._cluster, request.name), None
+        tags = marks(self._cluster, request.name)
+        apply = None
         if request.port_id:
             description = " ".join([*tags, *([_ADDRESS + request.address] if request.address else [])])
             apply = partial(

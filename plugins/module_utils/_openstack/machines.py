@@ -65,7 +65,8 @@ def with_history(cluster: ClusterSpec, ports: Iterable[NeutronPort]) -> ClusterS
     The nodes' own records are not enough, because a node may not know its instance ID.
     """
     named = {p.device_id: node_of(p, cluster.name) or "" for p in tagged_ports(cluster, ports).values() if p.device_id}
-    own, names = {node.instance_id for node in cluster.nodes}, {node.name for node in cluster.nodes}
+    own = {node.instance_id for node in cluster.nodes}
+    names = {node.name for node in cluster.nodes}
     if own.isdisjoint(named):
         return cluster
     gone = {key: name for key, name in named.items() if key not in own and key not in cluster.former}

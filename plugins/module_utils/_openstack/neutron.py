@@ -78,7 +78,8 @@ class Neutron:
 
     def _list(self, operation: str, path: str, **filters: Any) -> list[ApiResponse]:
         """Return all objects of a collection, following pagination links."""
-        key, found = path.replace("-", "_"), []
+        key = path.replace("-", "_")
+        found = []
         while True:
             page = self._request(operation, "GET", path, params=filters)
             found += page[key]
@@ -119,7 +120,8 @@ class Neutron:
 
     def ports_at(self, network_ids: Iterable[str], addresses: Iterable[str]) -> list[NeutronPort]:
         """Return the ports that have one of the addresses in one of the networks."""
-        networks, fixed_ips = list(network_ids), [f"ip_address={address}" for address in addresses]
+        networks = list(network_ids)
+        fixed_ips = [f"ip_address={address}" for address in addresses]
         # Neutron would treat an empty filter as matching every port.
         return self.ports(network_id=networks, fixed_ips=fixed_ips) if networks and fixed_ips else []
 

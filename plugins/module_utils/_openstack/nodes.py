@@ -15,7 +15,8 @@ from .resources import NeutronPort
 from .security_group import MEMBER
 
 # Tag prefixes. The full tags are `cloudvip-node=CLUSTER NODE` and `cloudvip-pairs=CLUSTER ADDRESS ADDRESS ...`.
-_NODE, _PAIRS = "cloudvip-node=", "cloudvip-pairs="
+_NODE = "cloudvip-node="
+_PAIRS = "cloudvip-pairs="
 # Addresses per tag. A port can have at most 50 tags of 255 characters each.
 _PAIRS_PER_TAG = 4
 
@@ -38,8 +39,12 @@ class NodePlans:
     """
 
     def __init__(self, neutron: Neutron, cluster: str, unrecorded: Collection[str], absent: Collection[str]) -> None:
-        self._neutron, self._cluster, self._unrecorded, self._absent = neutron, cluster, unrecorded, absent
-        self.tags, self.pairs = Plan(), Plan()
+        self._neutron = neutron
+        self._cluster = cluster
+        self._unrecorded = unrecorded
+        self._absent = absent
+        self.tags = Plan()
+        self.pairs = Plan()
 
     def add(self, port: NeutronPort, node: str | None, wanted: Collection[str]) -> None:
         """Plan the tags and the allowed address pairs of one port.
@@ -47,7 +52,8 @@ class NodePlans:
         :param node: the name of the port's node; None if the cluster no longer uses the port
         :param wanted: the VIP addresses that the port must be allowed to use
         """
-        subject, new = f"the port {port.id}", merge(port, wanted, ())
+        subject = f"the port {port.id}"
+        new = merge(port, wanted, ())
         ours = {*added_pairs(port, self._cluster), *new.added}
         if node_of(port, self._cluster) is None:
             ours |= allowed(port).intersection(self._unrecorded)
@@ -69,7 +75,8 @@ class NodePlans:
             self.tags.leftovers += tag_steps(self._neutron, subject, port, after)
 
     def _tags(self, port: NeutronPort, node: str | None, pairs: Collection[str]) -> set[str]:
-        prefixes, addresses = (f"{_NODE}{self._cluster} ", f"{_PAIRS}{self._cluster} "), sorted(pairs)
+        prefixes = (f"{_NODE}{self._cluster} ", f"{_PAIRS}{self._cluster} ")
+        addresses = sorted(pairs)
         parts = [addresses[first : first + _PAIRS_PER_TAG] for first in range(0, len(addresses), _PAIRS_PER_TAG)]
         own = [*([prefixes[0] + node] if node else []), *(prefixes[1] + " ".join(part) for part in parts)]
         return {*own, *(tag for tag in port.tags if not tag.startswith(prefixes))}

@@ -21,7 +21,8 @@ CLUSTER = f"{CLUSTER_TAG}="
 VIP = "cloudvip-vip="
 # Tag prefixes for restoring an object that the user brought: _HAD records a cluster or VIP tag that the object already
 # had, and _ADDED records a tag that was added from the inventory.
-_HAD, _ADDED = "cloudvip-had=", "cloudvip-added="
+_HAD = "cloudvip-had="
+_ADDED = "cloudvip-added="
 
 
 def marks(cluster: str, vip: str | None = None) -> tuple[str, ...]:
@@ -65,7 +66,8 @@ def with_marks(found: Tagged, *more: str) -> set[str]:
 
 def tag_steps(neutron: Neutron, subject: str, found: Tagged, tags: Iterable[str]) -> list[Step]:
     """Return a list with the step that sets an object's tags to exactly `tags`; empty if nothing differs."""
-    old, new = set(found.tags), set(tags)
+    old = set(found.tags)
+    new = set(tags)
     apply = partial(neutron.retag, found, new - old, old - new)
     return (
         [] if old == new else [Step(f"the tags of {subject}", sorted(old), sorted(new), apply, affects_service=False)]

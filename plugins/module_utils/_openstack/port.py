@@ -23,7 +23,8 @@ class NodePort:
     @classmethod
     def from_param(cls, param: Mapping[str, Any]) -> NodePort:
         """Parse one entry of the module option `ports`. Raises ValueError."""
-        instance_id, mac_address = param["instance_id"] or "", param["mac_address"] or ""
+        instance_id = param["instance_id"] or ""
+        mac_address = param["mac_address"] or ""
         try:
             return cls(canonical(param["address"]), instance_id.lower(), mac_address.lower())
         except ValueError as error:
@@ -39,7 +40,8 @@ class NodePort:
 
 def parse_nodes(params: Iterable[Mapping[str, Any]]) -> list[NodePort]:
     """Parse the module option `ports`. Raises a PlanError that lists all problems."""
-    nodes, problems = [], []
+    nodes = []
+    problems = []
     for index, param in enumerate(params):
         try:
             nodes.append(NodePort.from_param(param))

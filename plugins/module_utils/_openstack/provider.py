@@ -35,9 +35,11 @@ class OpenStackProvider:
     """The implementation of `Provider` for OpenStack. `cluster` is completed with instance IDs from Neutron's ports."""
 
     def __init__(self, neutron: Neutron, cluster: ClusterSpec) -> None:
-        self._neutron, self.retry = neutron, neutron.retry
+        self._neutron = neutron
+        self.retry = neutron.retry
         self.cluster, self._projects = identify(neutron, replace(cluster, name=cluster.settings["cluster"]))
-        self._name, self._settings = self.cluster.name, cluster.settings
+        self._name = self.cluster.name
+        self._settings = cluster.settings
         self._read()
         self.cluster = with_history(self.cluster, self._ports)
         self._is_planned = False
@@ -48,7 +50,8 @@ class OpenStackProvider:
         # Cluster traffic between the nodes uses each node's first interface.
         lookups = [node_port(node, node.interfaces[0]) for node in self.cluster.nodes]
         self._primary_ports = [port for own in lookups for port in self._nodes.find([own], self.cluster.is_removed)]
-        groups, name = self._neutron.security_groups, self._settings["security_group"]
+        groups = self._neutron.security_groups
+        name = self._settings["security_group"]
         self._groups = groups(project_id=self._projects[0], tags=marks(self._name)[0])
         if not any(group.name == name for group in self._groups):
             self._groups += groups(project_id=self._projects[0], name=name)
@@ -82,7 +85,8 @@ class OpenStackProvider:
         if self._is_planned:
             self._read()
         self._is_planned = True
-        plan, reserved = Plan(problems=list(self._settings.get("problems", ()))), self._reservations()
+        plan = Plan(problems=list(self._settings.get("problems", ())))
+        reserved = self._reservations()
         ours = self._of_nodes()
         nodes = self._plan_nodes(reserved, ours)
         plan.include(nodes.tags)
@@ -121,7 +125,8 @@ class OpenStackProvider:
 
     def missing_on_ports(self) -> dict[str, Any]:
         """Return the address pairs and group memberships that the nodes' ports lack, in the public modules' format."""
-        reserved, ports = self._reservations(), {port.id: port for port in self._ports}
+        reserved = self._reservations()
+        ports = {port.id: port for port in self._ports}
         added = {key: merge(ports[key], wanted, ()).added for key, wanted in self._addresses_by_port(reserved).items()}
         return {
             "ports": {key: {**result(ports[key]), "added": addresses} for key, addresses in added.items()},
@@ -181,7 +186,8 @@ class OpenStackProvider:
     def _plan_nodes(self, reserved: Reservations, ours: Collection[NeutronPort]) -> NodePlans:
         unrecorded = [address for port in reserved.own if self._is_untracked(port) for address in port.addresses]
         absent = [each.address for each in self.cluster.vips if not each.is_wanted]
-        plans, carried = NodePlans(self._neutron, self._name, unrecorded, absent), self._addresses_by_port(reserved)
+        plans = NodePlans(self._neutron, self._name, unrecorded, absent)
+        carried = self._addresses_by_port(reserved)
         names = {node.instance_id: node.name for node in self.cluster.nodes}
         for port in ours:
             stays = port.id in carried and not self.cluster.is_removed
@@ -200,7 +206,8 @@ class OpenStackProvider:
 
     def _plan_port_groups(self, cluster_group: Mapping[str, Any]) -> Plan:
         """Plan the groups for the VIPs' `ports`. `cluster_group` is the result of `_plan_group`."""
-        ports, groups = self._node_ports(), self._security_groups()
+        ports = self._node_ports()
+        groups = self._security_groups()
         vips = [
             replace(
                 each, interfaces={n: i._replace(id=ports[i.id].id) for n, i in each.interfaces.items() if i.id in ports}
@@ -215,7 +222,8 @@ class OpenStackProvider:
 
     def security(self) -> dict[str, Any]:
         """Return the security groups of the serving ports. Without port security, a port admits everything."""
-        ports, groups = self._node_ports(), self._security_groups()
+        ports = self._node_ports()
+        groups = self._security_groups()
         read = cache(partial(groups.rule_set, nodes=[port.id for port in ports.values()]))
         serving = {key: ports[key] for key in self.cluster.serving if key in ports}
         return security_view(
@@ -247,14 +255,16 @@ class OpenStackProvider:
         for each in self.cluster.vips:
             port = reserved.found.get(each.address)
             port_id = port.id if port and not users.get(port.id) else None
-            subnet_id, label = vips.get(each.address, {}).get("subnet_id"), f"{each.label}.public_ip"
+            subnet_id = vips.get(each.address, {}).get("subnet_id")
+            label = f"{each.label}.public_ip"
             requests.append(
                 floating_ip.FloatingIpRequest(each.name, each.address, port_id, subnet_id, _state(each), label)
             )
         network = self._settings["external_network"] or None
         floating = FloatingIps(self._neutron, self._name, requests, self._projects[0], network)
         spare = [key for key, user in users.items() if not user]
-        plan, ports = floating.plan(spare), {port.id for port in reserved.own}
+        plan = floating.plan(spare)
+        ports = {port.id for port in reserved.own}
         for found in filter(mark_of, floating.unmatched):
             if self.cluster.is_removed and found.port_id in (None, *spare):
                 floating.plan_removal(plan, found)

@@ -79,7 +79,8 @@ class NeutronSubnet:
     @classmethod
     def read(cls, found: ApiResponse) -> NeutronSubnet:
         """Parse a subnet from a Neutron response. Raises ResponseFieldError."""
-        gateway, cidr = found.nullable("gateway_ip"), found["cidr"]
+        gateway = found.nullable("gateway_ip")
+        cidr = found["cidr"]
         automatic = ":" in cidr and found.nullable("ipv6_address_mode") in _AUTOMATIC
         return cls(found["id"], found["network_id"], cidr, canonical(gateway) if gateway else None, automatic)
 
@@ -113,7 +114,8 @@ class NeutronPort:
     @classmethod
     def read(cls, found: ApiResponse, has: HasExtension) -> NeutronPort:
         """Parse a port from a Neutron response. Raises ResponseFieldError."""
-        marks, pairs = _marks(found, has), _extended(found, "allowed_address_pairs", has, ())
+        marks = _marks(found, has)
+        pairs = _extended(found, "allowed_address_pairs", has, ())
         return cls(
             id=found["id"],
             name=_text(found, "name", marks["tags"]),

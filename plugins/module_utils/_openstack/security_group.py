@@ -123,7 +123,8 @@ class NeutronSecurityGroups:
 
     def plan(self, request: SecurityGroupRequest) -> Plan:
         """Return the plan for the group that matches a request. Refuses an untagged group of the same name."""
-        chosen, tag = self.chosen(request), marks(request.cluster or "")[0]
+        chosen = self.chosen(request)
+        tag = marks(request.cluster or "")[0]
         plan = self._plan(request, chosen)
         if request.is_wanted and not chosen and (others := [g.id for g in self.found if g.name == request.name]):
             plan.problems.append(
@@ -189,7 +190,8 @@ class NeutronSecurityGroups:
 
     def set_mark(self, group: SecurityGroupState, mark: Mark | None) -> None:
         """Store `mark` by updating the ports' membership tags, and by tagging the group if the cluster created it."""
-        tag, named = {MEMBER + group.id}, replace(group, members=list(self._ports), mark=mark).joined
+        tag = {MEMBER + group.id}
+        named = replace(group, members=list(self._ports), mark=mark).joined
         for port in self._ports.values():
             if (port.id in named) != tag.issubset(port.tags):
                 self.neutron.retag(port, *((tag, ()) if port.id in named else ((), tag)))

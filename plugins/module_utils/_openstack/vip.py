@@ -57,7 +57,8 @@ def parse(params: Iterable[Mapping[str, Any]]) -> tuple[VipPortRequest, ...]:
     requests: list[VipPortRequest] = []
     problems: list[str] = []
     for index, param in enumerate(params):
-        label, given = param["label"] or f"vips[{index}].address", param["address"]
+        label = param["label"] or f"vips[{index}].address"
+        given = param["address"]
         try:
             address = canonical(given)
             nodes = tuple(NodePort.from_param(port) for port in param["ports"])
@@ -117,7 +118,9 @@ class Reservations:
         nodes: NodePorts,
         visible: Iterable[NeutronPort],
     ) -> None:
-        self._neutron, self._cluster, self._requests = neutron, cluster, requests
+        self._neutron = neutron
+        self._cluster = cluster
+        self._requests = requests
         self.own = [port for port in visible if value(port, CLUSTER) == cluster]
         self.carriers = {r.address: nodes.find(r.nodes, missing_ok=r.state == "absent") for r in requests}
         networks = (port.network_id for ports in (*self.carriers.values(), self.own) for port in ports)
@@ -152,9 +155,11 @@ class Reservations:
 
         The plan's result has their future state by address, as `result` formats it.
         """
-        plan, new = Plan(problems=list(self._problems)), []
+        plan = Plan(problems=list(self._problems))
+        new = []
         for request in (r for r in self._requests if r.state == "present" and r.address in self._locations):
-            location, port = self._locations[request.address], self.found.get(request.address)
+            location = self._locations[request.address]
+            port = self.found.get(request.address)
             if port is None:
                 port = self._new(request, location)
                 plan.result[request.address] = result(port, request.address, self.subnets)
@@ -195,8 +200,10 @@ class Reservations:
 
     def _new(self, request: VipPortRequest, location: VipLocation) -> NeutronPort:
         """Return the record of the port to create. Its description holds the ownership marks until it is tagged."""
-        own, subnet = marks(self._cluster, request.name), location.subnet
-        name, addresses = request.display_name or f"{self._cluster}-{request.name}", {request.address: subnet.id}
+        own = marks(self._cluster, request.name)
+        subnet = location.subnet
+        name = request.display_name or f"{self._cluster}-{request.name}"
+        addresses = {request.address: subnet.id}
         port = NeutronPort("", name, subnet.network_id, location.project_id, "", addresses, description=" ".join(own))
         return replace(port, tags=tuple({*own, *request.tags}))
 

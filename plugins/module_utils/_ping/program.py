@@ -122,7 +122,8 @@ class ProgramSeries(Series):
     def __init__(self, program: PingCommand, address: str, token: bytes, index: int) -> None:
         super().__init__(program.interval)
         self._command = _command(program, token, index)
-        self._address, self._source = address, source_for(address)
+        self._address = address
+        self._source = source_for(address)
         self._process: Optional[subprocess.Popen[bytes]] = None
         self._terminal: Optional[int] = None
         self._unread = b""
@@ -205,7 +206,8 @@ class ProgramSeries(Series):
             self._offset = len(self.sent) - sequence
         # ICMP sequence numbers wrap around at 16 bits.
         ahead = (self._offset + sequence - len(self.sent) + 0x8000) % 0x10000 - 0x8000
-        number, last = len(self.sent) + ahead, self.sent[-1] if self.sent else at
+        number = len(self.sent) + ahead
+        last = self.sent[-1] if self.sent else at
         self.sent += [last + max(0.0, at - last) * step / (ahead + 1) for step in range(1, ahead + 2)]
         if number >= 0:
             self.answered.setdefault(number, self.sent[number] + round_trip)
@@ -232,4 +234,7 @@ class ProgramSeries(Series):
             os.close(self._terminal)
             self._process.kill()
             self._process.wait()
-        self._process, self._terminal, self._offset, self._unread = None, None, None, b""
+        self._process = None
+        self._terminal = None
+        self._offset = None
+        self._unread = b""

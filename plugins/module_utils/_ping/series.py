@@ -80,7 +80,8 @@ class Series:
         The times are when the pings would arrive at the address, so that they can be compared with the nodes' journals.
         """
         found: List[List[Optional[float]]] = []
-        away, round_trip = False, self.round_trip()
+        away = False
+        round_trip = self.round_trip()
         for number, at in enumerate(self.sent):
             lost = number not in self.answered or self.answered[number] - at > round_trip + LATE
             if lost and not away:

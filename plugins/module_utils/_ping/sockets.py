@@ -64,7 +64,10 @@ class SocketSeries(Series):
 
     def __init__(self, channel: socket.socket, address: str, token: bytes, index: int) -> None:
         super().__init__(INTERVAL)
-        self._channel, self._family, self._token, self._index = channel, family_of(address), token, index
+        self._channel = channel
+        self._family = family_of(address)
+        self._token = token
+        self._index = index
         channel.setblocking(False)
         # Connecting pins the source address. If it disappears, as when a VPN drops, pings do not take another route.
         channel.connect((address, 0))

@@ -100,7 +100,8 @@ class Record:
             # systemd creates a link in a .wants directory when it enables one of cloudvip's units.
             is_link = path.is_symlink() and path.parent.name.endswith(".wants")
             return is_link and os.readlink(path) in self.entries["files"]
-        digests, marked = entry.get("digests", []), marks.has_mark(path)
+        digests = entry.get("digests", [])
+        marked = marks.has_mark(path)
         return disk.digest(disk.content(path)) in digests or (not digests if marked is None else marked)
 
     def add_file(self, role: str, path: Path, data: Optional[bytes] = None) -> None:
@@ -123,7 +124,8 @@ class Record:
 
     def add_checksum(self, path: Path, data: bytes) -> None:
         """Record the checksum of a file's new content. Keep the previous checksum too, in case the write fails."""
-        entry, new = self.entries["files"][str(path)], disk.digest(data)
+        entry = self.entries["files"][str(path)]
+        new = disk.digest(data)
         entry["digests"] = [*(old for old in entry.get("digests", []) if old != new), new][-2:]
 
     def add_tree(self, role: str, path: Path) -> None:

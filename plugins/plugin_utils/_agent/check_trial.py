@@ -225,7 +225,8 @@ def _locked_out(reports: Reports) -> Iterator[str]:
 
 def _needs_holder_refusal(model: Model, check: Mapping[str, Any], reports: Reports) -> str:
     """Return a refusal if a check passes only because of a VIP or a service that a standby will not have."""
-    name, units = check["name"], _units(model)
+    name = check["name"]
+    units = _units(model)
     vips = {ipaddress.ip_address(vip["address"]) for group in model["groups"] for vip in group["vips"]}
     for node, report in reports.items():
         is_new = name in report["new_checks"]
@@ -255,7 +256,8 @@ def _served(model: Model, group: str | None, report: Mapping[str, Any]) -> list[
 
 def _endangered(model: Model, check: Mapping[str, Any], report: Mapping[str, Any]) -> list[str]:
     """Return the groups that a node would release because of this run, if the check fails there."""
-    name, group = check["name"], check.get("group")
+    name = check["name"]
+    group = check.get("group")
     if name not in report["new_checks"]:
         # Only the VIPs that join its group are new to the check.
         return [each for each in _served(model, group, report) if group not in (None, each)]
@@ -284,7 +286,8 @@ def _too_few_nodes(model: Model, group: str, reports: Reports) -> Iterator[str]:
     passing = [node for node in reports if not any(node in _new_failures(check, reports) for check in checks)]
     is_only_holder = len(passing) == 1 and _served(model, group, reports[passing[0]])
     for check in checks:
-        name, failures = check["name"], _new_failures(check, reports)
+        name = check["name"]
+        failures = _new_failures(check, reports)
         where = "; on ".join(f"{node}: {why}" for node, why in failures.items())
         if failures and not passing:
             yield (

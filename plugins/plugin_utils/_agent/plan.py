@@ -31,8 +31,11 @@ def features(model: Model, fact: Mapping[str, Any], inputs: VariableLookup) -> d
 
     :param fact: the node's ``cloudvip_vnic`` fact
     """
-    cloud, kinds, site = cloud_of(model), model.get("notify", []), fact.get("site", {})
-    is_own, topic = not engine_of(model).is_foreign, {}
+    cloud = cloud_of(model)
+    kinds = model.get("notify", [])
+    site = fact.get("site", {})
+    is_own = not engine_of(model).is_foreign
+    topic = {}
     if "topic" in kinds and cloud.topic_settings:
         topic = {cloud_name(model.get("cloud")): {**cloud.node_settings(inputs, fact), **cloud.topic_settings(inputs)}}
     return {
@@ -67,7 +70,8 @@ def stale_metrics_files(fact: Mapping[str, Any], inputs: VariableLookup) -> list
 
 def removed_units(model: Model, fact: Mapping[str, Any]) -> list[str]:
     """Return the units that the cluster controls on the node, and that are no services any more."""
-    site, units = fact.get("site", {}), [service["unit"] for service in model.get("services", ())]
+    site = fact.get("site", {})
+    units = [service["unit"] for service in model.get("services", ())]
     # After an interrupted run, config.json may have lost a unit that still has its drop-in.
     return sorted({*site.get("units", ()), *site.get("controlled_units", ())}.difference(units))
 

@@ -22,7 +22,8 @@ def peers(model: Model, node: str) -> list[dict[str, Any]]:
     """Return the node's conntrackd peers. Each pair of nodes uses its own port, the same at both ends."""
     if not model.get("routing", {}).get("synced_group"):
         return []
-    ports, own = CONNTRACKD_PORTS[1:], model["nodes"].index(node)
+    ports = CONNTRACKD_PORTS[1:]
+    own = model["nodes"].index(node)
     return [
         {"name": other, "address": model["addresses"][other], "port": ports[(own + index) % len(ports)]}
         for index, other in enumerate(model["nodes"])
@@ -85,10 +86,12 @@ def diverted_route_problems(
         for subnet, interface in _subnets(model, node, ports)
         for each in subnet["networks"]
     }
-    paths, problems = [(IPv4Address(path["address"]), path) for path in needed], []
+    paths = [(IPv4Address(path["address"]), path) for path in needed]
+    problems = []
     for vip, each in all_networks(model):
         via, interface = hops.get((vip, each["destination"]), (None, None))
-        real, known = IPv4Network(each["destination"]), IPv4Network(known_as(each))
+        real = IPv4Network(each["destination"])
+        known = IPv4Network(known_as(each))
         for address, path in paths:
             is_diverted = address in known and (known != real or (via, interface) != (path["via"], path["interface"]))
             # The answers that arrive from a mapped network get other addresses.

@@ -66,7 +66,8 @@ def argument_spec(function: Callable[..., object]) -> dict[str, dict[str, Any]]:
 
 
 def _option(annotation: Any) -> dict[str, Any]:
-    origin, arguments = get_origin(annotation) or annotation, get_args(annotation)
+    origin = get_origin(annotation) or annotation
+    arguments = get_args(annotation)
     if origin is UnionType:
         # The annotation is `X | None`.
         return _option(arguments[0])
@@ -96,7 +97,8 @@ def _outputs(result: Mapping[str, Any]) -> dict[str, Any]:
 
 class _Values(Mapping[str, Any]):
     def __init__(self, names: Mapping[str, Any], value: Callable[[str], Any]) -> None:
-        self._names, self._value = names, value
+        self._names = names
+        self._value = value
 
     def __getitem__(self, name: str) -> Any:
         if name not in self._names:
@@ -207,7 +209,8 @@ class Action(ActionBase):
 
     def load_role(self, role: str) -> None:
         """Load a role's defaults, variables and template path for the rest of this task, as if the task were in it."""
-        path, own = ROLES / role, {}
+        path = ROLES / role
+        own = {}
         for file in (path / "defaults/main.yml", path / "vars/main.yml"):
             # `unsafe=True` only skips the loader's deep copy of the cached data.
             own.update(self._loader.load_from_file(str(file), unsafe=True, **_AS_TEMPLATE))
@@ -343,7 +346,8 @@ class Action(ActionBase):
     @contextlib.contextmanager
     def waiting(self, reason: str) -> Iterator[None]:
         """Print the reason as progress while the block takes long, as a module does that cannot print anything."""
-        began, done = time.monotonic(), threading.Event()
+        began = time.monotonic()
+        done = threading.Event()
 
         def report() -> None:
             while not done.wait(_PROGRESS_INTERVAL):
@@ -362,7 +366,8 @@ class Action(ActionBase):
 
         `awaited` returns the reason for waiting, which is printed as progress. A timeout raises no error.
         """
-        began, last_progress = time.monotonic(), -_PROGRESS_INTERVAL
+        began = time.monotonic()
+        last_progress = -_PROGRESS_INTERVAL
         while (reason := awaited()) and (waited := int(time.monotonic() - began)) < timeout:
             if waited - last_progress >= _PROGRESS_INTERVAL:
                 self.progress(f"waiting, {waited} of at most {timeout:g} s: {reason}"[:300])

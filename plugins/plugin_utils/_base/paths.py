@@ -5,4 +5,5 @@
 from pathlib import Path
 
 COLLECTION = Path(__file__).resolve().parents[3]
-AGENT, ROLES = COLLECTION / "agent", COLLECTION / "roles"
+AGENT = COLLECTION / "agent"
+ROLES = COLLECTION / "roles"

@@ -52,7 +52,8 @@ class NodeReport:
 
     def hoster_ids(self) -> set[str]:
         """Return the IDs of servers and VIPs in the inventory and on the node. Either may be malformed."""
-        ids, vips = [self.variables.get("cloudvip_command_node_id")], []
+        ids = [self.variables.get("cloudvip_command_node_id")]
+        vips = []
         with contextlib.suppress(KeyError, TypeError):
             vips += self.variables["cloudvip_vips"]
         with contextlib.suppress(ValueError, KeyError, TypeError, AttributeError):
@@ -185,7 +186,8 @@ def _node_sections(node: NodeReport) -> Iterator[Section]:
     for source in SOURCES:
         answer = node.answer(source)
         if source.is_shown and (answer.get("stdout") or answer.get("rc") == 0):
-            title, text = f"Node {node.name}: {source.name}", node.text(source)
+            title = f"Node {node.name}: {source.name}"
+            text = node.text(source)
             if source.name.endswith(".json"):
                 with contextlib.suppress(ValueError):
                     title, text = f"{title}, as YAML", _as_yaml(json.loads(text))

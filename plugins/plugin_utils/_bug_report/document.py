@@ -53,7 +53,8 @@ def _shortened(text: str, limit: int) -> str:
     """Cut the middle out of a text that exceeds `limit`. More of the end is kept, for a journal's newest lines."""
     lines = [line if len(line) <= _LONGEST_LINE else f"{line[:_LONGEST_LINE]} [cut]" for line in text.split("\n")]
     if _fitting(lines, limit) < len(lines):
-        first, last = max(1, _fitting(lines, limit // 3)), _fitting(reversed(lines), limit * 3 // 5)
+        first = max(1, _fitting(lines, limit // 3))
+        last = _fitting(reversed(lines), limit * 3 // 5)
         lines[first : len(lines) - last] = [f"[{len(lines) - first - last} lines left out]"]
     return "\n".join(lines)
 

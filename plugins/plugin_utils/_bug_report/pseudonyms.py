@@ -35,8 +35,10 @@ _WELL_KNOWN = tuple(
 _WELL_KNOWN_MACS = ("00:00:00:00:00:00", "ff:ff:ff:ff:ff:ff", "00:00:5e:00:")
 
 # Word boundaries. A word may also follow a literal \n or \t, as in the JSON strings of the journal.
-_START, _END = r"(?:(?<![0-9a-z])|(?<=\\[nt]))", r"(?![0-9a-z])"
-_GROUP, _QUAD = r"[0-9a-f]{1,4}", r"\d{1,3}(?:\.\d{1,3}){3}"
+_START = r"(?:(?<![0-9a-z])|(?<=\\[nt]))"
+_END = r"(?![0-9a-z])"
+_GROUP = r"[0-9a-f]{1,4}"
+_QUAD = r"\d{1,3}(?:\.\d{1,3}){3}"
 _GROUPS = rf"(?:{_GROUP}(?::{_GROUP}){{0,6}})?"
 _AWS_TYPES = "i|eni|eni-attach|subnet|vpc|vpce|sg|sgr|rtb|rtbassoc|eipalloc|eipassoc|igw|nat|acl|ami|vol|pl|pcx"
 # The letter of a preceding \n or \t is not part of the type.

@@ -12,7 +12,8 @@ from .._reports.status import STATUS
 
 _AGENT = STATUS[0]
 # Command timeouts, in seconds. The agent's is longer, because it may have to wait for an unresponsive cloud API.
-_AGENT_TIMEOUT, _TIMEOUT = 120, 20
+_AGENT_TIMEOUT = 120
+_TIMEOUT = 20
 _JOURNAL = ("journalctl", "--quiet", "--no-pager", "--no-hostname", "--utc", "--output=short-iso-precise")
 _OWN_UNITS = "cloudvip*"
 _ENGINE_UNITS = [unit for engine in ENGINES.values() for unit in engine.units]

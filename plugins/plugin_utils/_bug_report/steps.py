@@ -123,7 +123,8 @@ def write_report(task: Action, *, path: str, keep_addresses: bool) -> Result:
     except Exception as error:
         refusal = _reason(error)
     hosts = task.variables["ansible_play_hosts_all"]
-    clusters, controller = _clusters(task), _controller(task)
+    clusters = _clusters(task)
+    controller = _controller(task)
     secrets = secret_values(os.environ).union(*(secret_values(task.hostvars[host]) for host in hosts))
     versions = [controller, *(node.versions for cluster in clusters for node in cluster.nodes)]
     numbers = {word for each in versions for version in each.values() for word in version.split() if "." in word}
@@ -144,7 +145,8 @@ def write_report(task: Action, *, path: str, keep_addresses: bool) -> Result:
 
 def _clusters(task: Action) -> list[contents.ClusterReport]:
     """Return the clusters that have a node in the run, each with all of its nodes."""
-    groups, hosts = task.variables["groups"], task.variables["ansible_play_hosts_all"]
+    groups = task.variables["groups"]
+    hosts = task.variables["ansible_play_hosts_all"]
     members: dict[str, list[str]] = {}
     for host in groups.get(_ROOT_GROUP, ()):
         name = "(none)"
@@ -163,10 +165,12 @@ def _cluster(name: str, hostvars: Mapping[str, Mapping[str, Any]]) -> contents.C
     cluster = contents.ClusterReport(name)
     for host, own in hostvars.items():
         connection = own.get("report_connection", {"problem": "is not part of this run"})
-        collected, reviewed = own.get("report_node", {}), own.get("report_review", {})
+        collected = own.get("report_node", {})
+        reviewed = own.get("report_review", {})
         problem = "" if "outputs" in collected else _problem(connection) or _problem(collected) or "no answer"
         shown = dict(_variables(host, own, cluster.gaps))
-        outputs, versions = collected.get("outputs", {}), collected.get("versions", {})
+        outputs = collected.get("outputs", {})
+        versions = collected.get("versions", {})
         cluster.nodes.append(contents.NodeReport(host, problem, outputs, versions, shown))
         if "unidentified" in collected:
             cluster.gaps.append(f"the identity of {host} in its cloud: {collected['unidentified']}")

@@ -16,17 +16,20 @@ from .._base.types import Model
 from .._base.values import parse_collection, parse_int, strip_strings, text
 from .record import CloudRecord, Tags
 
-SCRIPT, SECRETS = "/etc/cloudvip/command", "/etc/cloudvip/command-secrets.json"
+SCRIPT = "/etc/cloudvip/command"
+SECRETS = "/etc/cloudvip/command-secrets.json"
 _NODE_ID = re.compile(r"(?!(nobody|other|null|None)\Z)[!-~]+")
 _SECRET_NAME = re.compile(r"(?!CLOUDVIP_|(PATH|HOME|LC_ALL)\Z)[A-Za-z_][A-Za-z0-9_]*")
 # A cluster gets half of the provider's rate limit, in equal shares for its nodes. Each node's token bucket has these
 # fractions of its share as the capacity and as the hourly refill. Audits use at most half of the refill.
-_BURST, _REFILL = 0.3, 2 / 3
+_BURST = 0.3
+_REFILL = 2 / 3
 # The requests of a node's share that a VIP needs, for an audit every three minutes and a few failovers.
 _REQUESTS_PER_VIP = 60
 # The least that will do, with an audit every seven minutes. The bucket then needs this capacity for each VIP to last
 # through a run and a few moves, and takes it from the other half of the limit.
-_FEWEST_PER_VIP, _BURST_PER_VIP = 25, 32
+_FEWEST_PER_VIP = 25
+_BURST_PER_VIP = 32
 
 
 def _refuse_elsewhere(settings: Settings, _tags: Tags, problems: Problems) -> None:
@@ -65,7 +68,8 @@ def _check_secrets(given: object, label: str, problems: Problems) -> None:
 def _node_ids(settings: Settings, problems: Problems) -> dict[str, str]:
     ids: dict[str, str] = {}
     for node, given in strip_strings(settings.of_nodes("command_node_id")).items():
-        label, node_id = f"cloudvip_command_node_id of {node}", text(node if given in (None, "") else given) or ""
+        label = f"cloudvip_command_node_id of {node}"
+        node_id = text(node if given in (None, "") else given) or ""
         if not _NODE_ID.fullmatch(node_id):
             problems.add(label, given or node, "the provider's ID of the server: one word, not nobody, other or null")
         elif twin := next((other for other, known in ids.items() if known == node_id), None):

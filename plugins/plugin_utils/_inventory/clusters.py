@@ -92,7 +92,8 @@ def nodes_of(
     :raises ModelError: if the host has no cluster, or several
     """
     variables = hostvars[host]
-    name, nodes = _written(variables, "cloudvip_cluster", str), _written(variables, "cloudvip_nodes", list)
+    name = _written(variables, "cloudvip_cluster", str)
+    nodes = _written(variables, "cloudvip_nodes", list)
     if name is not None and nodes is not None:
         return name, nodes
     group = cluster_of(variables["group_names"], groups, root, hostvars)
@@ -238,7 +239,8 @@ def _shared_subnet(own: Iterable[Mapping[str, str]], others: Iterable[Mapping[st
 
     Two VCNs may use the same CIDR. If both clusters have a node with the same address, they are in different VCNs.
     """
-    own_addresses, other_addresses = _addresses(own), _addresses(others)
+    own_addresses = _addresses(own)
+    other_addresses = _addresses(others)
     return next(
         (key[-1] for key in own_addresses if key in other_addresses and not own_addresses[key] & other_addresses[key]),
         None,
@@ -258,7 +260,8 @@ def _differing(path: str, value: object, expected: object) -> Iterator[tuple[str
     """Compare two nested values, and yield (path, value, expected value) for each difference."""
     if value == expected:
         return
-    parts, wanted = _parts(value), _parts(expected)
+    parts = _parts(value)
+    wanted = _parts(expected)
     if parts is None or wanted is None:
         yield path, value, expected
         return

@@ -52,7 +52,8 @@ class _Search:
         return name.partition("_")[0] == "cloudvip" or name in self._inputs
 
     def _in_ini(self, text: str) -> Iterator[Repetition]:
-        section, lines = "", dict[tuple[str, str], int]()
+        section = ""
+        lines = dict[tuple[str, str], int]()
         for number, line in enumerate(text.splitlines()):
             if header := _SECTION.fullmatch(line):
                 section = header[1]

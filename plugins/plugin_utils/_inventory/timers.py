@@ -26,7 +26,8 @@ def problems(engine: str, nodes: Sequence[str], given: Mapping[str, Any]) -> lis
         low, high, unit = ranges[name]
         if not low <= number <= high:
             found.add(name, given[name], f"{low:g} to {high:g} {unit}; or remove it, and choose a cloudvip_profile")
-    token, consensus = timers.get("pacemaker_token"), timers.get("pacemaker_consensus")
+    token = timers.get("pacemaker_token")
+    consensus = timers.get("pacemaker_consensus")
     if len(nodes) > 2 and token and consensus and consensus <= token:
         expected = f"more than pacemaker_token, {token:g}: with less, three or more nodes may evict a healthy one"
         found.add("pacemaker_consensus", given["pacemaker_consensus"], expected)

@@ -172,7 +172,8 @@ def vrrp_routers_of(raw: object, settings: Settings) -> dict[str, Any]:
     Bad input is ignored here; ``build`` reports it.
     """
     problems = Problems()
-    vips, ports = parse_vips(raw, settings, problems), read_ports(settings, problems)
+    vips = parse_vips(raw, settings, problems)
+    ports = read_ports(settings, problems)
     bindings = {vip.name: bind(vip, ports, True, cloud_named(settings.cloud), problems) for vip in vips}
     facts = {node: fact for node, fact in (settings.facts or {}).items() if fact}
     return {

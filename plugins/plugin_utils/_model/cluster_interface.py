@@ -69,7 +69,8 @@ def own_use(bound: Mapping[str, Port], ports: Ports, talking: Mapping[str, Port]
 
 def _named(settings: Settings, ports: Ports, problems: Problems) -> dict[str, Port]:
     """Return the interfaces that the inventory names, and report those that cannot be used."""
-    cloud, found = cloud_named(settings.cloud), {}
+    cloud = cloud_named(settings.cloud)
+    found = {}
     for node, value in settings.of_nodes("interface").items():
         label = settings.label("interface", node)
         name = None if value in (None, "") else read_text(label, value, problems)

@@ -16,7 +16,8 @@ from .routes import parse_network
 # Each filter, with the key that names the other end of a connection.
 PEER_KEYS = {"inbound": "from", "outbound": "to"}
 KEYS = ("port", "protocol", *PEER_KEYS.values())
-ALL, EVERYONE = "all", "0.0.0.0/0"
+ALL = "all"
+EVERYONE = "0.0.0.0/0"
 _EXPECTED = f"a list of connections, such as [{{port: 443}}]; [] for none, or {ALL}"
 _PROTOCOLS = ("tcp", "udp", "icmp")
 
@@ -41,7 +42,8 @@ class FilterParser:
     """Parses filters. Of thousands of customers most have the same, which is parsed, and refused, only once."""
 
     def __init__(self, problems: Problems) -> None:
-        self._problems, self._parsed = problems, dict[tuple[str, str], tuple[NetworkRule, ...] | None]()
+        self._problems = problems
+        self._parsed = dict[tuple[str, str], tuple[NetworkRule, ...] | None]()
 
     def parse(self, value: object, label: str, key: str) -> tuple[NetworkRule, ...] | None:
         """Return one rule for each port range and peer, or None if all pass. `key` is one of `PEER_KEYS`."""

@@ -54,7 +54,8 @@ class _Layout:
     """The interfaces on which each VIP group has VIPs, and what the routers do there."""
 
     def __init__(self, vips: Sequence[VipEntry], sides: Mapping[str, Hashable], first: Hashable) -> None:
-        self._vips, self._sides = vips, sides
+        self._vips = vips
+        self._sides = sides
         self._of_group: dict[str, set[Hashable]] = {}
         for vip in vips:
             self._of_group.setdefault(vip.group, set()).add(sides[vip.name])

@@ -70,7 +70,8 @@ def read_tags(value: object, label: str, problems: Problems) -> dict[str, str]:
         return {}
     tags = {}
     for key, tag in value.items():
-        name, read = text(key), text(tag)
+        name = text(key)
+        read = text(tag)
         if name is None or read is None:
             example = f"{quoted(key) if name is None else name}: {quoted(tag)}"
             problems.add(
@@ -102,7 +103,8 @@ def _parse_route(entry: object, label: str, id_prefix: str, problems: Problems) 
         return None
     before = len(problems.messages)
     check_keys(entry, label, list(ROUTE_KEYS), ROUTE_KEYS, problems)
-    table, destination = entry.get("route_table_id"), entry.get("destination")
+    table = entry.get("route_table_id")
+    destination = entry.get("destination")
     if table is not None and not re.fullmatch(rf"{re.escape(id_prefix)}\S+", str(table)):
         problems.add(f"{label}.route_table_id", table, f"{ROUTE_KEYS['route_table_id']}, which begins with {id_prefix}")
     network = None

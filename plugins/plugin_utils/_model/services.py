@@ -113,7 +113,8 @@ def absent_services(raw: object, services: Iterable[Mapping[str, Any]], problems
 
     :param services: the services that are present. One of them may have the name of an absent unit
     """
-    present, absent = {service["unit"] or service["name"] for service in services}, []
+    present = {service["unit"] or service["name"] for service in services}
+    absent = []
     for label, entry in service_entries(raw, problems):
         if isinstance(entry, Mapping) and one_of(entry.get("state"), STATES) == "absent":
             found = _unit(label, entry.get("unit"), problems) or str(entry.get("name")).lower()

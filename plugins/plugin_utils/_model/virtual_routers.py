@@ -31,7 +31,8 @@ def virtual_router_ids(
         return ids
     known = list(dict.fromkeys(vip.group for vip in vips))
     for written, value in given.items():
-        variable, group = f"cloudvip_virtual_router_ids.{written}", str(written).lower()
+        variable = f"cloudvip_virtual_router_ids.{written}"
+        group = str(written).lower()
         number = parse_int(value, 1, VIRTUAL_ROUTER_IDS)
         if number is None:
             problems.add(variable, value, f"a whole number from 1 to {VIRTUAL_ROUTER_IDS}")

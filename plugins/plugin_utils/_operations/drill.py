@@ -98,7 +98,8 @@ def drill_plan(
     if kind == "assumptions" and not (cloud.tries_assumptions and "instance_id" in statuses[holder]):
         titles = " or ".join(known.title for known in CLOUDS.values() if known.tries_assumptions)
         return {"problems": [f"drill_kind = {kind!r}: expected a cluster in {titles}"]}
-    engine, control = statuses[holder]["engine"], engine_of(statuses[holder]).control
+    engine = statuses[holder]["engine"]
+    control = engine_of(statuses[holder]).control
     if control is None:
         return {"problems": ["somebody else's election decides where the VIPs are: have it choose another node"]}
     if old := outdated(statuses):
@@ -189,7 +190,8 @@ def _command(kind: str, control: Control, group: str) -> str:
     def later(seconds: int, command: str) -> str:
         return f"systemd-run --quiet --on-active={seconds} --timer-property=AccuracySec=10ms {command}"
 
-    units, now = " ".join(control.drill_units), "date +%s.%N"
+    units = " ".join(control.drill_units)
+    now = "date +%s.%N"
     if kind == "stop":
         # A start would cancel the stop while a slow service holds that up, so the timer first waits for the stop.
         start = later(_BROKEN, f"/bin/sh -c 'systemctl stop {units}; systemctl start {units}'")
@@ -225,7 +227,8 @@ def drill_result(
         return max((stop for stop in ends if at - 1 < stop <= at), default=at)
 
     lines = sorted(line for host in hosts for line in _lines(host, hostvars[host].get(journals) or {}))
-    end, group = ms(measured["ended"]), plan["group"]
+    end = ms(measured["ended"])
+    group = plan["group"]
     claimed = re.compile(rf"operation=claim group={re.escape(group)} outcome=success")
     holders = [
         (-2000.0, plan["holder"]),

@@ -32,7 +32,8 @@ def problems(networks: Sequence[StaticNetwork], flows: Sequence[str], server: st
 
 def hint(networks: Sequence[StaticNetwork], flows: Sequence[str]) -> str:
     """Return what else may keep the pings from being answered. Nobody knows the address that they come from."""
-    addresses, found = [ip_address(flow) for flow in flows], []
+    addresses = [ip_address(flow) for flow in flows]
+    found = []
     for network in networks:
         if any(each in network.known_as for each in addresses):
             peers = [rule.peer for rule in network.filters.get("inbound", ()) if rule.protocol == "icmp"]

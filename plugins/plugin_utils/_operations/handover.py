@@ -93,7 +93,8 @@ def evaluate(node: str, before: Groups, polls: Polls, clock: Mapping[str, Any], 
     :param polls: node -> the result of ``handover_info``, which may be a failure
     :param clock: the `clock` of the previous round; empty in the first round
     """
-    began, moved = clock.get("began", now), clock.get("moved", now)
+    began = clock.get("began", now)
+    moved = clock.get("moved", now)
     since = dict(clock.get("since", {}))
     awaited = []
     for name, poll in polls.items():

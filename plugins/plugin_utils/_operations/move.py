@@ -55,7 +55,8 @@ def plan(
         raise RefusalError(f"The cluster has the groups {', '.join(names)}: set move_group, move_to or both")
     if group and group not in names:
         raise RefusalError(f"move_group = {group!r}: expected a group of the cluster: {', '.join(names)}")
-    moves, summary = [], []
+    moves = []
+    summary = []
     for name in [group] if group else names:
         holder = _holder(cluster, name)
         if holder == target:

@@ -44,7 +44,8 @@ def belongings(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]]) 
     lines: dict[str, list[str]] = {}
     for host in hosts:
         own = hostvars[host]
-        name, nodes = str(own["cloudvip_cluster"]), list(own["cloudvip_nodes"])
+        name = str(own["cloudvip_cluster"])
+        nodes = list(own["cloudvip_nodes"])
         if name in lines:
             continue
         vips = [f"{vip.name} {vip.address}" for vip in present_vips(own, name, nodes)]

@@ -30,7 +30,8 @@ class CloudClient:
 
     def __init__(self, task: Action, connection: Mapping[str, Any]) -> None:
         """Use `connection`, the options with which the modules reach the cloud. Its `timeout` limits the retries."""
-        self._task, self._connection = task, explicit(connection)
+        self._task = task
+        self._connection = explicit(connection)
         self.timeout = int(connection["timeout"])
         self.failed_calls: list[dict[str, Any]] = []
 

@@ -122,7 +122,8 @@ class CloudObjects:
     def examine(self) -> Result:
         """Return in `lacks` the objects that are missing for clients or for a failover, and the `security` rules."""
         found = self._call("examine", read_only=True)
-        model, facts = self.request.model, self.request.facts
+        model = self.request.model
+        facts = self.request.facts
         security = describe(model, facts, found["security"])
         findings = [[text, ""] for text in model.get("split_paths", ())]
         outdated = local_ports.outdated(model, facts, self.request.guarded_view(SecurityView.of(security)))

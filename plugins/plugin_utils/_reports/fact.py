@@ -45,7 +45,8 @@ def _vips(cluster: ClusterStatuses) -> dict[str, VipFact]:
     holders: dict[str, list[str]] = {}
     for node, status in cluster.statuses.items():
         for group, vip in ((name, vip) for name, each in status["groups"].items() for vip in each["vips"]):
-            name, address = vip["name"], vip["address"]
+            name = vip["name"]
+            address = vip["address"]
             claimed = holders.setdefault(name, [])
             claimed += [node] if vip["claimed"] and not vip.get("gone") else []
             found[name] = {

@@ -65,7 +65,8 @@ def _merged(events: Iterable[dict[str, Any]]) -> list[dict[str, Any]]:
     for event in events:
         if _peer(event):
             key = (_peer(event), event["event"])
-            before, seen[key] = seen.get(key, -SAME_INCIDENT_SECONDS), event["at"]
+            before = seen.get(key, -SAME_INCIDENT_SECONDS)
+            seen[key] = event["at"]
             if event["at"] - before < SAME_INCIDENT_SECONDS:
                 continue
         merged.append(event)
@@ -77,7 +78,8 @@ def _explained(events: list[dict[str, Any]]) -> list[dict[str, Any]]:
     holders: dict[str, str] = {}
     explained = []
     for event in events:
-        group, node = event.get("group", ""), event["node"]
+        group = event.get("group", "")
+        node = event["node"]
         if event["event"] == "moved":
             before = holders.get(group)
             holders[group] = node

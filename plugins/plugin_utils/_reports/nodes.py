@@ -23,7 +23,8 @@ def _vip_problems(
     vip: Mapping[str, Any], reported: Mapping[str, Any], name: str, group: Mapping[str, Any], node: str, model: Model
 ) -> list[str]:
     """Return the problems of one configured VIP, according to one node's status."""
-    address, interface = vip["address"], reported["interface"]
+    address = vip["address"]
+    interface = reported["interface"]
     if reported["cloud"] == "unknown":
         return [f"{node}: where the cloud delivers {address} is unknown: {reported['detail']}"]
     if reported["pending"]:

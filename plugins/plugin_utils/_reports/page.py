@@ -311,7 +311,8 @@ def _bar(outage: Outage, failover: Failover, scale: _Scale) -> str:
 
 def _journal_row(node: str, lines: Sequence[JournalLine], scale: _Scale, number: int, colours: dict[str, int]) -> str:
     """Return a timeline row with a dot for each of a node's journal lines. Lines that are too close share one dot."""
-    links, last = [], -_MIN_DOT_DISTANCE
+    links = []
+    last = -_MIN_DOT_DISTANCE
     for index, line in enumerate(lines):
         at = scale.at(line.at)
         if line.node == node and scale.start <= line.at <= scale.end and at - last >= _MIN_DOT_DISTANCE:
@@ -348,7 +349,8 @@ def _journal(lines: Sequence[JournalLine], more: int, number: int, colours: dict
 # Number of distinct node colours. With more nodes, the colours repeat.
 _COLOURS = 6
 # In percent of the timeline's width: the narrowest outage bar that gets a label, and the minimum distance of two dots.
-_MIN_LABEL_WIDTH, _MIN_DOT_DISTANCE = 14.0, 2.0
+_MIN_LABEL_WIDTH = 14.0
+_MIN_DOT_DISTANCE = 2.0
 
 _STYLE = """
 :root { color-scheme: light dark; --page: #fff; --text: #1b2129; --soft: #5a6573; --line: #dde2e8; --track: #f1f4f7;

@@ -75,7 +75,8 @@ def unreachable_services(cluster: ClusterStatuses) -> Iterator[RuleFinding]:
         closers = [_closers(cluster, holder, each) for each in sockets]
         if any(not each.is_ephemeral for each in sockets) and all(closers):
             causes = listed((cause for each in closers for cause in each), " and by ")
-            units, closed = listed(s.unit for s in sockets), f"{listed(sockets)} is closed by {causes}"
+            units = listed(s.unit for s in sockets)
+            closed = f"{listed(sockets)} is closed by {causes}"
             if any(_may_be_redirected(cluster, holder, each) for each in sockets):
                 text = f"{closed}, so clients reach {units} only if {holder} redirects another port there"
                 yield RuleFinding(text, "try it as a client", is_certain=False)
@@ -129,7 +130,8 @@ def _compared(cluster: ClusterStatuses, group: str, holder: str, nodes: tuple[st
 
 def _clients(view: SecurityView, status: Status, group: str, link: Link, node: str, direction: str) -> LinkClients:
     """Return the connections on a link that the inventory declares, or else those that the holder seems to serve."""
-    services, sockets = status["groups"][group].get("services", ()), list(_sockets(status, link.vips))
+    services = status["groups"][group].get("services", ())
+    sockets = list(_sockets(status, link.vips))
     ssh = _ports(each for each in _all_sockets(status) if each[1]["program"] == "sshd")
     possible = (link.everyone or ConnectionSet.of()) - NOT_FOR_CLIENTS - ssh - view.own
     is_routing = view.declares_routing(group)
@@ -183,7 +185,8 @@ def _link(cluster: ClusterStatuses, node: str, socket: _Socket) -> Link | None:
 
 def _may_be_redirected(cluster: ClusterStatuses, holder: str, socket: _Socket) -> bool:
     """Return whether the cloud admits another port, and the node has not ruled out destination NAT for the VIP."""
-    link, others = _link(cluster, holder, socket), ConnectionSet.of(socket.protocol, socket.everyone) - NOT_FOR_CLIENTS
+    link = _link(cluster, holder, socket)
+    others = ConnectionSet.of(socket.protocol, socket.everyone) - NOT_FOR_CLIENTS
     is_ruled_out = socket.vip["address"] in cluster.statuses[holder].get("closed_at_vips", ())
     return bool(link and not is_ruled_out and servers.admits_clients(cluster.security, link.interfaces[holder], others))
 

@@ -100,7 +100,8 @@ def _ports(group: Mapping[str, Any], holder: Status, standby: Status) -> Iterato
     vips = [vip["address"] for vip in group.get("vips", ())]
     reached = {*vips, *_ANY_ADDRESS}
     for needed in (each for each in holder.get("listeners", ()) if each["address"] in reached):
-        port, program = needed["port"], needed["program"]
+        port = needed["port"]
+        program = needed["program"]
         is_service = needed["unit"] in group.get("services", ())
         unit = needed["unit"] if is_service or needed["unit"] == holder.get("elector_unit") else ""
         is_essential = bool(unit) and holder.get("units", {}).get(unit, {}).get("essential", True)

@@ -67,7 +67,8 @@ class ClusterStatuses:
 
     def add_examined(self, examined: Mapping[str, Any]) -> None:
         """Store what the controller has found in the cloud: the fact `NAME_examined` of the cloud's role."""
-        self.cloud_problems, self.unexamined = examined.get("lacks", ()), examined.get("unexamined", "")
+        self.cloud_problems = examined.get("lacks", ())
+        self.unexamined = examined.get("unexamined", "")
         self.security = SecurityView.of(examined.get("security", {}))
         self.public = examined.get("public", {})
 

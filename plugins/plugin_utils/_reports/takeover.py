@@ -20,14 +20,24 @@ from .statuses import ClusterStatuses, Status
 
 # Kinds of objections that the nodes report. OUT_OF_SERVICE has the kinds that an operator causes on purpose.
 OUT_OF_SERVICE = ("standby", "maintenance")
-OUT_OF_DATE, NO_MEMBER, NO_ENGINE = "out of date", "no member", "no engine"
-NO_ELECTOR, NOT_FORWARDING, NO_RESOURCE = "silent", "not forwarding", "no resource"
+OUT_OF_DATE = "out of date"
+NO_MEMBER = "no member"
+NO_ENGINE = "no engine"
+NO_ELECTOR = "silent"
+NOT_FORWARDING = "not forwarding"
+NO_RESOURCE = "no resource"
 # Kinds of objections that the controller adds.
-ABSENT, NOT_ASKED, NO_ANSWER = "absent", "not asked", "no answer"
-NO_HEARTBEAT, CONNECTIONS, QUORUM, PORT = "unheard", "connections", "quorum", "port"
+ABSENT = "absent"
+NOT_ASKED = "not asked"
+NO_ANSWER = "no answer"
+NO_HEARTBEAT = "unheard"
+CONNECTIONS = "connections"
+QUORUM = "quorum"
+PORT = "port"
 SECURITY_RULES = "security rules"
 
-_SITE, _LEAVE = "run site.yml", "cloudvip maintenance off"
+_SITE = "run site.yml"
+_LEAVE = "cloudvip maintenance off"
 
 
 class Occasion(enum.IntEnum):

@@ -361,7 +361,8 @@ def _vip_rows(cluster: ClusterStatuses) -> list[tuple[str, ...]]:
     holders = _holders(cluster)
     for status in cluster.statuses.values():
         for vip in _vips(status):
-            name, address = vip["name"], vip["address"]
+            name = vip["name"]
+            address = vip["address"]
             if vip["claimed"] and not vip.get("gone"):
                 found[address] = (name, address, ", ".join(holders[address]), _duration(vip["claimed_seconds_ago"]))
             else:

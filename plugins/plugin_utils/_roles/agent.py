@@ -39,7 +39,10 @@ class AgentPlanner(RolePlanner):
         return self._plan(is_released=True)
 
     def _plan(self, is_released: bool) -> dict[str, Any]:
-        task, model, node, fact = self.task, self.model, self.input("node"), self.input("vnic")
+        task = self.task
+        model = self.model
+        node = self.input("node")
+        fact = self.input("vnic")
         settings = cloud_of(model).node_settings(task.variable, fact)
         # If the role is used without the playbooks, the model may name nodes that are not in the inventory.
         peers = [name for name in model["nodes"] if name != node and name in task.variables["groups"]["all"]]
@@ -84,7 +87,8 @@ class AgentPlanner(RolePlanner):
         # Only the node can compare the checks' arguments, which the models lack.
         tried = (self.internal("check_trial") or {}).get("report", {})
         yield from (f"put the health check {name} into force" for name in tried.get("new_checks", ()))
-        services, site = self.planned["services"], self.input("vnic").get("site") or {}
+        services = self.planned["services"]
+        site = self.input("vnic").get("site") or {}
         for unit in (service["unit"] for service in services["following"]):
             if unit.removesuffix(".service") not in site.get("units", ()):
                 yield f"run {unit} only on the holder of its VIP group"

@@ -61,7 +61,9 @@ class FirewallPlanner(RolePlanner):
         return self._plan(keep_open=False)
 
     def _plan(self, keep_open: bool) -> dict[str, Any]:
-        task, provider, plan = self.task, self.input("provider"), self._opening(keep_open)
+        task = self.task
+        provider = self.input("provider")
+        plan = self._opening(keep_open)
         if provider == "firewalld" and not plan["firewalld_runs"]:
             self._refuse_ordering_cycle()
         has_firewalld = plan["firewalld_runs"] or provider == "firewalld"
@@ -100,7 +102,8 @@ class FirewallPlanner(RolePlanner):
 
     def _opening(self, keep_open: bool) -> dict[str, Any]:
         """Return the traffic that the firewall must allow. With `keep_open`, include the traffic that it allows now."""
-        task, (states, stored) = self.task, self._read_state()
+        task = self.task
+        (states, stored) = self._read_state()
         fact = task.variables["ansible_facts"].get("cloudvip_vnic", {})
         active = firewall_opening.active_opening(stored, fact, task.node)
         kept = active if keep_open else None
@@ -142,7 +145,8 @@ class FirewallPlanner(RolePlanner):
 
 def refuse_conflicting_rules(task: Action, model: Model) -> None:
     """Refuse new openings that the owner's rules forbid, before the cloud is changed. The survey checks the rest."""
-    stored, wanted = task.variables["ansible_facts"]["cloudvip_vnic"].get("site") or {}, site(model, task.node)
+    stored = task.variables["ansible_facts"]["cloudvip_vnic"].get("site") or {}
+    wanted = site(model, task.node)
     if "asymmetric_paths" in model or any(stored.get(key) != wanted.get(key) for key in _OPENED_BY):
         task.load_role(FirewallPlanner.name)
         FirewallPlanner(task).final_plan()

@@ -16,7 +16,9 @@ from .._base.types import Model
 
 # The role's forwarding.yml deletes this table when the node becomes a router again.
 _TABLE = "ip cloudvip_apart"
-_IPSEC, _OWN_SETTING, _NFT = "ipsec", "own-setting", "nft"
+_IPSEC = "ipsec"
+_OWN_SETTING = "own-setting"
+_NFT = "nft"
 # Prints the links, then a word each if the node uses IPsec, enables forwarding in a file of the owner's, or has nft.
 _PROBE_SCRIPT = rf"""
 ip -json -details link show

@@ -49,8 +49,10 @@ class KeepalivedPlanner(RolePlanner):
         return self._plan([features], {})
 
     def _plan(self, features: list[dict[str, Any]], statuses: dict[str, Any]) -> dict[str, Any]:
-        task, model = self.task, self.model
-        interval, adverts = float(self.input("advert_int")), int(self.input("down_timer_adverts"))
+        task = self.task
+        model = self.model
+        interval = float(self.input("advert_int"))
+        adverts = int(self.input("down_timer_adverts"))
         instances = _instances(task.node, features, interval, adverts, self.input("preempt_delay"), model)
         first = keepalived_first_groups(model, task.node, statuses)
         directories = ["", *(f"{group['name']}/" for group in model["groups"])]

@@ -15,7 +15,9 @@ from .._engines import engine_of
 from . import former_router
 from .role import Result, RolePlanner
 
-_CHRONY, _SOURCES, _OCID = "/usr/sbin/chronyd", "/etc/chrony/sources.d/cloudvip.sources", "/etc/oci-utils.conf.d"
+_CHRONY = "/usr/sbin/chronyd"
+_SOURCES = "/etc/chrony/sources.d/cloudvip.sources"
+_OCID = "/etc/oci-utils.conf.d"
 _SYNCHRONISED = "NTPSynchronized=yes"
 # Prints the relevant paths that exist, the state of ocid, and whether a time service other than chrony keeps the clock
 # synchronised. That service has to be active, because the kernel reports a synchronised clock for hours after it stops.

@@ -32,7 +32,8 @@ Options = Mapping[str, Any]
 
 def input_problems(given: Options) -> list[str]:
     """Return errors if the wheel directory is missing, or if both a directory and an index are set."""
-    problems, directory = [], given["wheel_dir"]
+    problems = []
+    directory = given["wheel_dir"]
     if directory and not Path(directory).expanduser().is_dir():
         problems.append(f"oci_cli_wheel_dir = '{directory}': expected a directory on the controller")
     if directory and given["has_index"]:
@@ -101,7 +102,9 @@ def plan_oci_cli(
     :param has_index: whether `oci_cli_index_url` is set. The URL is not passed, because it may contain a password
     """
     given = {**options, "has_index": has_index, "megabytes": megabytes}
-    plan, problems, outdated = installation(given), input_problems(given), False
+    plan = installation(given)
+    problems = input_problems(given)
+    outdated = False
     if state == "present" and _stat(task, given["defaults"])["exists"]:
         content = task.module_or_refuse("ansible.builtin.slurp", {"src": given["defaults"]})["content"]
         problems += defaults_problems(given, base64.b64decode(content))

@@ -225,14 +225,16 @@ class PacemakerPlanner(RolePlanner):
 
 def preflight_pacemaker(task: Action, *, model: Model) -> Result:
     """Refuse changes that would harm the cluster, and services or packages that the node cannot get or run."""
-    platform, role = task.gather_platform_facts(), PacemakerPlanner(task, model)
+    platform = task.gather_platform_facts()
+    role = PacemakerPlanner(task, model)
     result = {**role.membership(role.wanted_cluster()), "repositories": role.disabled_repositories()}
     # Check that dnf offers the packages now, before any cloud resource is created. Cluster members already have the
     # packages, so an idle run skips this query.
     if role.uses_dnf and task.node not in result["members"]:
         repositories.check_offered(role.system, role.internal("packages"), result["repositories"], task.command)
     result |= role.services()
-    services, units = model.get("services", []), systemd.parse(result["units"])
+    services = model.get("services", [])
+    units = systemd.parse(result["units"])
     if warnings := [*systemd.unmonitored_warnings(services, units), *systemd.unlimited_warnings(services, units)]:
         result["warnings"] = warnings
     return {**platform, **result}
@@ -247,7 +249,8 @@ def refuse_missing_agents(task: Action, *, model: Model) -> Result:
 
 def plan_pacemaker_stop(task: Action, *, model: Model) -> Result:
     """Refuse to stop a Pacemaker that runs other people's resources. Return the node's membership."""
-    platform, role = task.gather_platform_facts(), PacemakerPlanner(task, model)
+    platform = task.gather_platform_facts()
+    role = PacemakerPlanner(task, model)
     return {**platform, **role.membership(role.cluster(plan.without_pacemaker(model), role.nodes))}
 
 
@@ -259,7 +262,8 @@ def find_pacemaker_owner(task: Action, *, model: Model) -> Result:
 
 def plan_forgetting_node(task: Action, *, model: Model) -> Result:
     """Return the plan for a corosync.conf without the leaving node. Refuse if that node is still online."""
-    platform, role = task.gather_platform_facts(), PacemakerPlanner(task, model)
+    platform = task.gather_platform_facts()
+    role = PacemakerPlanner(task, model)
     cluster = role.wanted_cluster()
     if not task.check_mode:
         cluster.check_left()

@@ -47,7 +47,8 @@ def check_inventory(task: Action) -> Result:
         if name.startswith("cloudvip_") and isinstance(value, list)
     }
     inputs.refuse(problem for name, value in lists.items() for problem in length_problems(name, len(value)))
-    sources, groups = task.variables["ansible_inventory_sources"], task.variables["groups"]
+    sources = task.variables["ansible_inventory_sources"]
+    groups = task.variables["groups"]
     inputs.refuse(review.inventory_problems(sources, groups, task.hostvars))
     unseen = unseen_variables.files(foreign_playbooks(task.playbooks), sources, groups)
     inputs.refuse(unseen_variables.problems({path: task.file_text(path) for path in unseen}))
@@ -59,7 +60,10 @@ class ClusterInputs:
 
     def __init__(self, task: Action, name: str, nodes: Any, absent: Sequence[str] = ()) -> None:
         """Take the cluster's name, its `nodes` as the inventory has them, and those that are listed as absent."""
-        self._task, self.name, self.nodes, self.absent = task, name, nodes, list(absent)
+        self._task = task
+        self.name = name
+        self.nodes = nodes
+        self.absent = list(absent)
 
     @cached_property
     def _vips(self) -> Any:
@@ -93,7 +97,8 @@ class ClusterInputs:
         return clusters.shared_name(self.name, hosts, self._task.hostvars, variables["groups"])
 
     def _setting_problems(self) -> list[str]:
-        task, nodes = self._task, self.nodes
+        task = self._task
+        nodes = self.nodes
         shared = ["cloudvip_vips", *(f"cloudvip_{name}" for name, row in TABLE.items() if not row.per_node)]
         # Evaluate each setting, to fail if it refers to an undefined variable. Otherwise the role's default would
         # silently replace the setting.
@@ -282,7 +287,8 @@ def compare_nodes(
     vips, pods = review.all_entries(task.variable("node_vips"), settings)
     result: Result = {}
     if engine_named(engine).has_virtual_routers:
-        facts, ids = inputs.facts_of(nodes, hostvars, {}), task.variable("node_virtual_router_ids")
+        facts = inputs.facts_of(nodes, hostvars, {})
+        ids = task.variable("node_virtual_router_ids")
         link = {"cloud": cloud_name(settings.cloud), "interface": settings.interface, "differing": settings.differing}
         result["virtual_routers"] = review.virtual_routers(vips, cluster, facts, pods, ids, **link)
     try:

@@ -50,7 +50,8 @@ def await_drilled_node(task: Action, *, plan: dict[str, Any], service_seconds: i
         answer = task.try_command(_STATES)
         if "rc" not in answer:
             return "the node reboots" if has_answered else ""
-        has_answered, states = True, answer["stdout"].split()
+        has_answered = True
+        states = answer["stdout"].split()
         if "stopping" in states:
             return "the node shuts down"
         if "loaded" in states:

@@ -180,7 +180,8 @@ def _networks(subnets: list[ModelSubnet]) -> Iterator[ModelEntry]:
     for vip, network in networks:
         values: dict[str, Any] = {"name": "", "destination": "", "VIP": vip, "via": None, "mapped_to": None}
         values |= {"inbound": ALL, "outbound": ALL, **network}
-        name, destination = network["name"], network["destination"]
+        name = network["name"]
+        destination = network["destination"]
         title = name if counts[name] == 1 else f"{name} ({destination})"
         yield ModelEntry(Kind.NETWORK, f"{vip} {destination}", title, values)
 

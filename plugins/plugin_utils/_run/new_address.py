@@ -29,7 +29,8 @@ _PROCEDURE = "See docs/operations.md, 'Change the address of a node'. Nothing wa
 def old_address(node: str, fact: Mapping[str, Any], model: Model) -> str:
     """Return the node's previously configured address if its address has changed, otherwise an empty string."""
     site = fact.get("site") or {}
-    known, address = site.get("addresses", {}), model["addresses"].get(node)
+    known = site.get("addresses", {})
+    address = model["addresses"].get(node)
     # A node that the run removes has no address in the model.
     if not address or known.get(node, address) == address:
         return ""
@@ -45,7 +46,8 @@ def _former_link(fact: Mapping[str, Any], old: str, new: str) -> str | None:
 
 def refuse_other_routes(task: Action, model: Model) -> None:
     """Refuse an interface for the cluster's traffic, other than the first, by which the node does not reach a peer."""
-    node, interfaces = task.node, task.variables["ansible_facts"]["cloudvip_vnic"]["vnics"]
+    node = task.node
+    interfaces = task.variables["ansible_facts"]["cloudvip_vnic"]["vnics"]
     own = model["addresses"].get(node)
     for port in (Port.from_fact(each) for each in interfaces[1:] if each["private_ip"] == own):
         for peer, address in model["addresses"].items():
@@ -66,8 +68,10 @@ def units_to_stop(task: Action, model: Model) -> list[dict[str, Any]]:
 
     :raises RefusalError: if the stop would interrupt a VIP, or a peer would not recognise the node
     """
-    node, fact = task.node, task.variables["ansible_facts"]["cloudvip_vnic"]
-    old, new = old_address(node, fact, model), model["addresses"][node]
+    node = task.node
+    fact = task.variables["ansible_facts"]["cloudvip_vnic"]
+    old = old_address(node, fact, model)
+    new = model["addresses"][node]
     engine = engine_of(fact.get("site") or {})
     if not old or not engine.traffic:
         return []

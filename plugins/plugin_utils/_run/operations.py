@@ -59,7 +59,8 @@ def plan_move(
         _refuse_several_clusters(task, nodes)
         if force:
             _refuse_in_inventory(task, "move_force")
-        statuses, examined = _answers(task, nodes, answers), examined_of(nodes, task.hostvars)
+        statuses = _answers(task, nodes, answers)
+        examined = examined_of(nodes, task.hostvars)
         return move.plan(statuses, group.strip(), target.strip(), task.check_mode, force, examined=examined)
     except RefusalError as refusal:
         raise RefusalError(f"{refusal}. Nothing was moved.") from None
@@ -228,7 +229,8 @@ def merge_histories(task: Action, *, nodes: list[str], results: str) -> Result:
 
 def summarise_teardown(task: Action, *, nodes: list[str], results: str) -> Result:
     """Return the summary `text` of a teardown. The variable `results` lists the items that remain on each node."""
-    cluster, model = task.variable("cloudvip_cluster"), task.variable("cloudvip_model")
+    cluster = task.variable("cloudvip_cluster")
+    model = task.variable("cloudvip_model")
     left = {node: task.variable_of(node, results) for node in nodes}
     return {"text": "\n".join(removal.teardown_summary(cluster, model, left, task.check_mode))}
 

@@ -52,7 +52,8 @@ def forced_moves(model: Model, facts: Facts) -> Iterator[str]:
 
 def _mistake(model: Model, group: ModelGroup, claim: _Claim, vips: list[str]) -> str:
     """Return the variable that ties a group to a claim on another node, with what was expected; or an empty string."""
-    name, number = group["name"], group["virtual_router_id"]
+    name = group["name"]
+    number = group["virtual_router_id"]
     if vips:
         return f"cloudvip_vips ({', '.join(vips)}).group = '{name}': expected a group whose VIPs are all on one node"
     # keepalived identifies an instance by its ID, so the ID's master would get the group.

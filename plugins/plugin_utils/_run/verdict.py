@@ -143,7 +143,8 @@ def _clusters(task: Action, hosts: list[str], answers: str, cloud: str) -> list[
     clusters: dict[tuple[str, ...], ClusterStatuses] = {}
     for host in hosts:
         registered = task.variable_of(host, answers)
-        name, nodes = str(registered["cluster"]), list(registered["nodes"])
+        name = str(registered["cluster"])
+        nodes = list(registered["nodes"])
         absent = [node for node in nodes if node not in registered["present"]]
         cluster = clusters.setdefault((name, *sorted(nodes)), ClusterStatuses(name, nodes, absent))
         if cloud and task.in_play(registered["present"])[:1] == [host]:

@@ -54,7 +54,9 @@ def _is_notable(key: str, value: object) -> bool:
 
 
 def _both_values(change: Change) -> tuple[str, str]:
-    key, old, new = change.key, change.old, change.new
+    key = change.key
+    old = change.old
+    new = change.new
     if key == "order" or not (isinstance(old, list) and isinstance(new, list)):
         return _text(key, old), _text(key, new)
     unchanged = by_content(old).keys() & by_content(new).keys()

@@ -16,11 +16,13 @@ from typing import NamedTuple
 from ...module_utils._cloud.rule_sets import Rule, RuleSet
 from .traffic import ICMP, TCP, UDP, ConnectionSet
 
-INGRESS, EGRESS = "ingress", "egress"
+INGRESS = "ingress"
+EGRESS = "egress"
 OPPOSITE = {INGRESS: EGRESS, EGRESS: INGRESS}
 # Linux, Windows and the BSDs all choose their clients' ports from a range that has the first. A stateless rule tells
 # answers from requests by the second.
-CLIENT_PORT, CLIENT_PORTS = 50000, (32768, 65535)
+CLIENT_PORT = 50000
+CLIENT_PORTS = (32768, 65535)
 # This number is reserved for experiments.
 _OTHER_PROTOCOL = 253
 # Stands in for the rules of a list or a group that could not be read.

@@ -190,7 +190,8 @@ class SecurityView:
         def interfaces(link: Data) -> Iterator[NodeInterface]:
             for node, (key, name, address) in link["interfaces"].items():
                 if key in data["interfaces"]:
-                    ids, pairs = data["interfaces"][key], data["address_pairs"].get(key)
+                    ids = data["interfaces"][key]
+                    pairs = data["address_pairs"].get(key)
                     own = (_UNFILTERED,) if ids is None else tuple(map(sets.__getitem__, ids))
                     yield NodeInterface(
                         node, name, address, own, None if pairs is None else tuple(pairs), tables.get(key, "")
@@ -238,7 +239,8 @@ def _link(model: Model, vips: Sequence[ModelVip], first: Mapping[str, list[str]]
     """Return the fields of a `Link`, with the ID, the name and the address of each interface."""
     bindings = vips[0]["bindings"] if vips else {}
     interfaces = {node: [b["vnic_id"], b["interface"], b["primary"]] for node, b in bindings.items()} or dict(first)
-    own, ipv4 = {vip["address"] for vip in vips}, [vip for vip in vips if ":" not in vip["address"]]
+    own = {vip["address"] for vip in vips}
+    ipv4 = [vip for vip in vips if ":" not in vip["address"]]
     settings = [each for each in model.get("routing", {}).get("subnets", ()) if each["vip"] in own]
     networks = {f"{n['name']} ({n['destination']})": n for _vip, n in networks_of(settings)}
     return {

@@ -32,7 +32,8 @@ def with_local_ports(model: Model, facts: Mapping[str, Data], view: SecurityView
 
 def outdated(model: Model, facts: Mapping[str, Data], view: SecurityView) -> Iterator[RuleFinding]:
     """Yield a finding if the nodes have been configured for other security rules than the present ones."""
-    had, wanted = _stored(facts), _wanted(model, facts, view)
+    had = _stored(facts)
+    wanted = _wanted(model, facts, view)
     for ports, text in (
         ([each for each in wanted if each not in had], "open {} of the hosts beyond the routers too"),
         ([each for each in had if each not in wanted], "keep the routers from forwarding {}, which your rules admit"),
@@ -43,7 +44,8 @@ def outdated(model: Model, facts: Mapping[str, Data], view: SecurityView) -> Ite
 
 def notice(model: Model, facts: Mapping[str, Data], view: SecurityView) -> Iterator[str]:
     """Yield a notice of the ports that the routers stop forwarding, and of new ones for which that is not possible."""
-    had, wanted = _stored(facts), _wanted(model, facts, view)
+    had = _stored(facts)
+    wanted = _wanted(model, facts, view)
     known = [port for fact in facts.values() for port in fact.get("site", {}).get("ports", ())]
     was_open = {(port["protocol"], port["ports"]) for port in known} - {(p["protocol"], p["ports"]) for p in had}
     if closed := [each for each in wanted if (each["protocol"], each["ports"]) in was_open]:

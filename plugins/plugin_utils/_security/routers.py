@@ -21,11 +21,15 @@ class Router:
     """The links of one node, between which it forwards."""
 
     def __init__(self, view: SecurityView, node: str) -> None:
-        self.view, self.node = view, node
+        self.view = view
+        self.node = node
         self._links = [link for link in view.links if node in link.interfaces and (link.subnets or not link.vips)]
         # These are needed again for each of a link's networks, of which there may be thousands.
-        self.onwards, self.named, self._partners = cache(self._onwards), cache(self._named), cache(self._find_partners)
-        self.beyond, self.passable = cache(self._beyond), cache(self._passable)
+        self.onwards = cache(self._onwards)
+        self.named = cache(self._named)
+        self._partners = cache(self._find_partners)
+        self.beyond = cache(self._beyond)
+        self.passable = cache(self._passable)
         self._refusing_partner = cache(self._find_refusing_partner)
 
     def forwards_nothing(self, group: str) -> Iterator[RuleFinding]:
@@ -76,7 +80,8 @@ class Router:
 
     def _find_refusing_partner(self, link: Link, rule: Rule) -> list[tuple[Link, list[Rule]]]:
         """Return a link towards the peer of a filter's rule, with the rule that it lacks, unless one admits it."""
-        ports, way = requests_of(rule).for_any_address(), OPPOSITE[rule.direction]
+        ports = requests_of(rule).for_any_address()
+        way = OPPOSITE[rule.direction]
         # The cloud sees the real addresses of a mapped peer.
         far = {each: between([rule.peer]) & self.beyond(each) for each in self._partners(link)}
         far |= {each: self.beyond(each) for each in far if between([rule.peer]) & covering(each.mapped.values())}
@@ -157,7 +162,8 @@ class Router:
 
     def _named(self, link: Link, direction: str) -> ConnectionSet:
         """Return what a link admits by rules that name a declared network. That is for clients, even if it is SSH."""
-        networks, routes = link.covering(link.networks), self.known(link, EGRESS) if link.is_first else ()
+        networks = link.covering(link.networks)
+        routes = self.known(link, EGRESS) if link.is_first else ()
         rules = (r for s in link.interfaces[self.node].forwarding_sets for r in s.rules if r.direction == direction)
         own = (r for r in rules if not names_group(r) and r.peer != EVERYONE[4])
         naming = matched_by(r for r in own if r.peer in routes or not between([r.peer]) - networks)
@@ -199,7 +205,8 @@ class Router:
 
     def _advice(self, link: Link, networks: Sequence[str], directions: Iterable[str]) -> str:
         """Return the advice to let one port pass from and to the networks behind a link. Only the user knows which."""
-        lines, is_stateless = [], self.view.needs_stateless and link.group == self.view.synced_group
+        lines = []
+        is_stateless = self.view.needs_stateless and link.group == self.view.synced_group
         for way in directions if networks else [INGRESS]:
             lines.append(f"for connections {'from' if way == INGRESS else 'to'} {listed(networks) or PEERS[way]}:")
             partner = min(self._partners(link), key=lambda each: not each.is_first, default=link)

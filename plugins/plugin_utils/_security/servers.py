@@ -41,7 +41,8 @@ def refused_by_other(
         is_declared = not link.vips or view.declares_routing(link.group)
         yield from (each._replace(is_declared=is_declared) for each in _missing_pairs(wide, narrow))
     for direction in (INGRESS, EGRESS)[: 1 + link.is_routed] if set(wide.sets) != set(narrow.sets) else ():
-        (lost, doubtful), (certain, possible, declared) = _difference(wide, narrow, direction), clients(direction)
+        (lost, doubtful) = _difference(wide, narrow, direction)
+        (certain, possible, declared) = clients(direction)
         if sources := _admitting(wide, narrow, direction, lost & certain):
             remedy = _remedy(view, link, narrow, sources, declared)
             yield RuleFinding(_refusal(wide, narrow, "refuses", sources), remedy, is_declared=declared is not None)
@@ -94,7 +95,8 @@ def _remedy(
     view: SecurityView, link: Link, narrow: NodeInterface, sources: _Sources, declared: ConnectionSet | None
 ) -> str:
     """Advise joining the other node's groups, unless they admit more than the inventory declares."""
-    groups, rules = [each for each, _rule in sources], [rule for _each, rule in sources]
+    groups = [each for each, _rule in sources]
+    rules = [rule for _each, rule in sources]
     if declared is not None:
         rules = [each for rule in rules for each in _within(rule, declared)]
     more = (r for each in groups for r in each.rules if r not in rules and not any(r in s.rules for s in narrow.sets))

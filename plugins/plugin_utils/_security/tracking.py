@@ -44,7 +44,8 @@ def needs_tracking(router: Router, local: ConnectionSet) -> Iterator[RuleFinding
 
     :param local: the ports at which the node itself listens. Rules for them are taken as meant for the node
     """
-    view, links = router.view, router.routed(router.view.synced_group)
+    view = router.view
+    links = router.routed(router.view.synced_group)
     ignored = (
         NOT_FOR_CLIENTS | local | view.own | matched_by(r for link in links for r in link.opened).for_any_address()
     )
@@ -55,10 +56,8 @@ def needs_tracking(router: Router, local: ConnectionSet) -> Iterator[RuleFinding
     text = f"{listed(places, ', and ', 3)} only by stateful rules, so these connections"
     if lost:
         # Include the other interfaces on their way, for which it is not known.
-        ports, steps = (
-            matched_by(each.rule for each in lost).for_any_address(),
-            dict[tuple[Link, RuleSet | None], list[Rule]](),
-        )
+        ports = matched_by(each.rule for each in lost).for_any_address()
+        steps = dict[tuple[Link, RuleSet | None], list[Rule]]()
         for each in (each for each in found if requests_of(each.rule) & ports):
             steps.setdefault((each.link, each.source), []).append(each.rule._replace(is_stateless=True))
         remedy = "\n".join(advice(view, link, router.node, rules, source) for (link, source), rules in steps.items())
@@ -69,7 +68,8 @@ def needs_tracking(router: Router, local: ConnectionSet) -> Iterator[RuleFinding
 
 def _tracked(router: Router, link: Link, way: str, ignored: ConnectionSet) -> Iterator[_Tracked]:
     """Yield the traffic that passes both this link and another today, and that no stateless rule saves here."""
-    sets, far = link.interfaces[router.node].sets, router.passable(link, way)
+    sets = link.interfaces[router.node].sets
+    far = router.passable(link, way)
     # The internet's answers come from no member of a group. A prefix list may have any address.
     is_nat = link.is_nat_gateway and way == EGRESS
     answering = only(sets, lambda rule: not (is_nat and names_group(rule)) or rule.peer.startswith("pl-"))
@@ -105,7 +105,8 @@ def _tracked(router: Router, link: Link, way: str, ignored: ConnectionSet) -> It
 
 def _peers(router: Router, link: Link, way: str) -> list[str]:
     """Return the far ends of a link's stateful rules. A wide rule gets the known networks, or a placeholder."""
-    found, known = [], router.known(link, way)
+    found = []
+    known = router.known(link, way)
     rules = (r for each in link.interfaces[router.node].sets for r in each.rules if r.direction == way)
     for peer in dict.fromkeys(rule.peer for rule in rules if not (rule.is_stateless or names_group(rule))):
         is_wide = peer == EVERYONE[4] or not link.is_first

@@ -15,7 +15,9 @@ Span = tuple[int, int]
 # The spans of the protocols, the addresses and the ports. A protocol without ports has all of them.
 Box = tuple[Span, Span, Span]
 
-ICMP, TCP, UDP = 1, 6, 17
+ICMP = 1
+TCP = 6
+UDP = 17
 ALL_PROTOCOLS: Span = (0, 255)
 ALL_PORTS: Span = (1, 65535)
 EVERYONE = {4: "0.0.0.0/0", 6: "::/0"}

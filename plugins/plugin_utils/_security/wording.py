@@ -13,9 +13,11 @@ from .links import Link, NodeInterface, SecurityView, matched_by
 from .traffic import EVERYONE, ICMP, ConnectionSet
 
 # Placeholders for what the inventory does not say.
-PEERS, ANY_PORT = {INGRESS: "CLIENT_NETWORK", EGRESS: "SERVER_NETWORK"}, (0, 0)
+PEERS = {INGRESS: "CLIENT_NETWORK", EGRESS: "SERVER_NETWORK"}
+ANY_PORT = (0, 0)
 _NAMES = {"all": "all protocols", "6": "TCP", "17": "UDP"}
-_SHOWN, _MOST_RULES = 6, 60
+_SHOWN = 6
+_MOST_RULES = 60
 
 
 def traffic_text(rule: Rule) -> str:

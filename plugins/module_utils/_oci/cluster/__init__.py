@@ -71,7 +71,8 @@ class OciProvider:
 
         OCI returns the same 404 for a deleted and a forbidden instance.
         """
-        snapshot, own = self._snapshot, self._snapshot.cluster.nodes[0].instance_id
+        snapshot = self._snapshot
+        own = self._snapshot.cluster.nodes[0].instance_id
         states = {key: snapshot.cloud.compute.instance_state(key) for key in instances}
         if None in states.values() and self._can_read_members(own):
             # A 404 means "deleted" here, except for an instance in another region, which this region's API cannot see.

@@ -56,7 +56,8 @@ def _find_policy(
     can neither rename nor move a policy, so it keeps its name when the nodes move.
     """
     plain = snapshot.settings["policy"]
-    suffixed, here = f"{plain}-{compartment_id[-8:]}", {policy.name: policy for policy in policies[compartment_id]}
+    suffixed = f"{plain}-{compartment_id[-8:]}"
+    here = {policy.name: policy for policy in policies[compartment_id]}
     is_taken = any(each.name == plain for key in policies.keys() - {compartment_id} for each in policies[key])
     name = plain if compartment_id == snapshot.settings["compartment_id"] and not is_taken else suffixed
     own = [here[each] for each in (plain, suffixed) if each in here and snapshot.is_own(here[each])]
@@ -84,13 +85,16 @@ def _features(snapshot: TenancySnapshot, compartment_id: str) -> list[str]:
 
 
 def _statements(snapshot: TenancySnapshot, group_id: str, compartment_id: str) -> list[str]:
-    features, tag = _features(snapshot, compartment_id), snapshot.cluster.model.get("fencing_tag", "")
+    features = _features(snapshot, compartment_id)
+    tag = snapshot.cluster.model.get("fencing_tag", "")
     return statements(group_id, compartment_id, features, snapshot.settings["whole_verbs"], tag)
 
 
 def _group(snapshot: TenancySnapshot) -> Plan:
-    found, settings = snapshot.group, snapshot.settings
-    name, description = settings["dynamic_group"], GROUP_DESCRIPTION.format(cluster=snapshot.cluster.name)
+    found = snapshot.group
+    settings = snapshot.settings
+    name = settings["dynamic_group"]
+    description = GROUP_DESCRIPTION.format(cluster=snapshot.cluster.name)
     if snapshot.cluster.is_removed:
         return _plan_removal(snapshot, snapshot.groups, "dynamic group", found) if found else Plan()
     if found and not snapshot.is_own(found):
@@ -113,7 +117,8 @@ def _group(snapshot: TenancySnapshot) -> Plan:
 
 
 def _policy(snapshot: TenancySnapshot, compartment_id: str, name: str, found: IamPolicy | None) -> Plan:
-    settings, features = snapshot.settings, _features(snapshot, compartment_id)
+    settings = snapshot.settings
+    features = _features(snapshot, compartment_id)
     group_id = snapshot.group.id if snapshot.group else "(known when the dynamic group exists)"
     texts = _statements(snapshot, group_id, compartment_id)
     if found and not snapshot.is_own(found):
@@ -136,7 +141,8 @@ def _policy(snapshot: TenancySnapshot, compartment_id: str, name: str, found: Ia
 
 
 def _plan_removal(snapshot: TenancySnapshot, store: iam_object.Store[T], kind: str, found: T) -> Plan:
-    todo, cluster = Plan(), snapshot.cluster.name
+    todo = Plan()
+    cluster = snapshot.cluster.name
     delete = iam_object.plan(store, iam_object.IamObjectRequest(kind, found.name, "absent", {}), found).leftovers
     mark = Mark(cluster, is_made=True) if snapshot.is_own(found) else None
     plan_removal(todo, cluster, f"the {kind} {found.name} ({found.id})", mark, delete=delete)

@@ -38,7 +38,8 @@ def plan(snapshot: TenancySnapshot) -> Plan:
 
 
 def _security_group(snapshot: TenancySnapshot) -> Plan:
-    cluster, name = snapshot.cluster, snapshot.settings["network_security_group"]
+    cluster = snapshot.cluster
+    name = snapshot.settings["network_security_group"]
     if not (snapshot.settings["security"] or cluster.is_removed):
         return Plan()
     members = [node.interfaces[0].id for node in cluster.nodes if node.interfaces[0].id in snapshot.vnics]
@@ -107,7 +108,8 @@ def _stop_forwarding(todo: Plan, snapshot: TenancySnapshot, vnic: Vnic) -> None:
         if rule.network_entity_id in hops and (is_node or rule.network_entity_id not in snapshot.own_private_ips)
         if not routes.is_marked(snapshot, rule)
     ]
-    name, subject = snapshot.cluster.name, f"the source/destination check of {vnic.id}"
+    name = snapshot.cluster.name
+    subject = f"the source/destination check of {vnic.id}"
     plan_removal(
         todo,
         name,
@@ -121,7 +123,9 @@ def _stop_forwarding(todo: Plan, snapshot: TenancySnapshot, vnic: Vnic) -> None:
 
 def _plan_detach(todo: Plan, snapshot: TenancySnapshot, vnic: Vnic) -> bool:
     """Plan to detach an unused VNIC if the cluster attached it for a POD. Return whether it will be detached."""
-    cluster, mark, instance_id = snapshot.cluster, snapshot.pod_mark(vnic), snapshot.instances[vnic.id]
+    cluster = snapshot.cluster
+    mark = snapshot.pod_mark(vnic)
+    instance_id = snapshot.instances[vnic.id]
     if mark is None:
         return False
     is_absent = any(vip.subnet_id == vnic.subnet_id for vip in cluster.vips)

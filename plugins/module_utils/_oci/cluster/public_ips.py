@@ -31,7 +31,8 @@ def plan(snapshot: TenancySnapshot) -> Plan:
     The plan's result has `addresses`, the public IP by VIP address, and `unlisted`, the (subnet, address) of each VIP
     that has a public IP but is not in the inventory.
     """
-    todo, current = Plan(result={"addresses": {}, "unlisted": []}), _read(snapshot)
+    todo = Plan(result={"addresses": {}, "unlisted": []})
+    current = _read(snapshot)
     vips = {snapshot.locate(vip): vip for vip in snapshot.cluster.vips}
     used = []
     for vip in (vip for vip in snapshot.cluster.wanted if vip.public_ip is not False):
@@ -59,7 +60,8 @@ def plan(snapshot: TenancySnapshot) -> Plan:
 
 
 def _read(snapshot: TenancySnapshot) -> list[PublicIp]:
-    network, vips = snapshot.cloud.network, snapshot.cluster.vips
+    network = snapshot.cloud.network
+    vips = snapshot.cluster.vips
     read = partial(network.public_ips, snapshot.settings["compartment_id"])
     current = read() if any(vip.public_ip is not None for vip in vips) else none_if_not_found(read) or []
     # The listing omits ephemeral public IPs and those in other compartments, so look them up by private IP.
@@ -85,7 +87,8 @@ def _tagged_vip(snapshot: TenancySnapshot, found: PublicIp) -> SubnetAddress | N
 
 
 def _request(snapshot: TenancySnapshot, vip: VipSpec) -> PublicIpRequest:
-    private, label = snapshot.private_ips.get(snapshot.locate(vip)), f"{vip.label}.public_ip"
+    private = snapshot.private_ips.get(snapshot.locate(vip))
+    label = f"{vip.label}.public_ip"
     return PublicIpRequest(
         vip.display_name, private.id if private else None, "present", {}, label, snapshot.subnet_of(vip)
     )
@@ -130,7 +133,8 @@ def _find_for_vip(snapshot: TenancySnapshot, vip: VipSpec, current: Sequence[Pub
 
 
 def _keep(todo: Plan, snapshot: TenancySnapshot, vip: VipSpec, found: PublicIp | None) -> None:
-    request, old = _request(snapshot, vip), found and mark_of(found.tags)
+    request = _request(snapshot, vip)
+    old = found and mark_of(found.tags)
     is_made = found is None or bool(old and old.is_made and snapshot.has_mark(old))
     was_assigned = _ASSIGNED in old.details if old else bool(found and found.private_ip_id)
     details = (*snapshot.locate(vip), *([_ASSIGNED] if was_assigned else []))
@@ -144,7 +148,9 @@ def _keep(todo: Plan, snapshot: TenancySnapshot, vip: VipSpec, found: PublicIp |
 
 
 def _plan_removal(todo: Plan, snapshot: TenancySnapshot, found: PublicIp, must_unassign: bool) -> None:
-    network, mark, holder = snapshot.cloud.network, mark_of(found.tags), found.private_ip_id
+    network = snapshot.cloud.network
+    mark = mark_of(found.tags)
+    holder = found.private_ip_id
     stays = not (must_unassign or holder in snapshot.deleted) and (mark is None or _ASSIGNED in mark.details)
     plan_removal(
         todo,

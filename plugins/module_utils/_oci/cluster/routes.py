@@ -23,7 +23,8 @@ _LONGEST_DESCRIPTION = 255
 
 
 def plan(snapshot: TenancySnapshot) -> Plan:
-    todo, rules = Plan(), {(rule.table_id, rule.destination): rule for rule in snapshot.routes}
+    todo = Plan()
+    rules = {(rule.table_id, rule.destination): rule for rule in snapshot.routes}
     listed = {table for table, _destination in rules}
     todo.names = {rule.table_id: described("route table", rule.table_id, rule.table) for rule in snapshot.routes}
     for vip in snapshot.cluster.vips:
@@ -78,7 +79,8 @@ def _foreign_target(snapshot: TenancySnapshot, rule: ListedRouteRule) -> str:
 def _keep(
     todo: Plan, snapshot: TenancySnapshot, vip: VipSpec, table: str, destination: str, rule: ListedRouteRule | None
 ) -> None:
-    private, mark = snapshot.private_ips.get(snapshot.locate(vip)), _mark(snapshot)
+    private = snapshot.private_ips.get(snapshot.locate(vip))
+    mark = _mark(snapshot)
     # A rule whose description is a VIP's display name is ours: users hand a rule over that way.
     is_handed_over = rule is not None and rule.description in {each.display_name for each in snapshot.cluster.vips}
     if rule and not is_handed_over and _foreign_target(snapshot, rule):
@@ -102,7 +104,9 @@ def _keep(
 
 
 def _plan_removal(todo: Plan, snapshot: TenancySnapshot, rule: ListedRouteRule) -> None:
-    table, destination, hop = rule.table_id, rule.destination, rule.network_entity_id
+    table = rule.table_id
+    destination = rule.destination
+    hop = rule.network_entity_id
     write = partial(snapshot.cloud.routing.write, table, [RouteRuleRequest(destination, hop, None, "absent")])
     delete = Step(f"the route to {destination} in {table}", hop, None, write)
     if is_marked(snapshot, rule):

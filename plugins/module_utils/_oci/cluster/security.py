@@ -41,9 +41,11 @@ def plan(snapshot: TenancySnapshot, joining: Sequence[str]) -> Plan:
 
 def _plan_pods(snapshot: TenancySnapshot) -> Plan:
     """Plan the groups of the VNICs that the cluster has attached. A VNIC's mark records those from `nsg_ids`."""
-    todo, pods = Plan(result={"joining": []}), [vip for vip in snapshot.cluster.wanted if vip.subnet_id]
+    todo = Plan(result={"joining": []})
+    pods = [vip for vip in snapshot.cluster.wanted if vip.subnet_id]
     for key in dict.fromkeys(each.id for pod in pods for each in pod.interfaces.values() if each.id in snapshot.vnics):
-        vnic, own = snapshot.vnics[key], [pod for pod in pods if key in (each.id for each in pod.interfaces.values())]
+        vnic = snapshot.vnics[key]
+        own = [pod for pod in pods if key in (each.id for each in pod.interfaces.values())]
         wanted = list(dict.fromkeys(group for pod in own for group in pod.nsg_ids))
         if not wanted and not _has_recorded_groups(vnic):
             continue
@@ -102,7 +104,8 @@ def view(snapshot: TenancySnapshot) -> dict[str, Any]:
 
     serving = [snapshot.vnics[key] for key in snapshot.cluster.serving if key in snapshot.vnics]
     sets = {vnic.id: sets_of(vnic) for vnic in serving}
-    tables, for_ports = _route_tables(snapshot, serving), [each.id for each in snapshot.port_groups]
+    tables = _route_tables(snapshot, serving)
+    for_ports = [each.id for each in snapshot.port_groups]
     return security_view(sets, needs_stateless=True, route_tables=tables, for_ports=for_ports)
 
 

@@ -36,7 +36,9 @@ class TenancySnapshot:
     """
 
     def __init__(self, cloud: OciSession, cluster: ClusterSpec, earlier: TenancySnapshot | None = None) -> None:
-        self.cloud, self.cluster, self.settings = cloud, cluster, cluster.settings
+        self.cloud = cloud
+        self.cluster = cluster
+        self.settings = cluster.settings
         identity = cloud.identity
         self.has_iam: bool = self.settings.get("iam", True)
         domain = self.settings["domain"] if self.has_iam else None
@@ -80,7 +82,8 @@ class TenancySnapshot:
     @cached_property
     def node_compartments(self) -> list[str]:
         """The compartments of the current nodes. If `oci_compartment_id` names none of them, it stands for all."""
-        own, found = self.settings["compartment_id"], [*map(self.compartment_of, self.settings["instance_ids"])]
+        own = self.settings["compartment_id"]
+        found = [*map(self.compartment_of, self.settings["instance_ids"])]
         return list(dict.fromkeys([own, *found])) if own in found else [own]
 
     @cached_property
@@ -147,7 +150,8 @@ class TenancySnapshot:
     @cached_property
     def private_ips(self) -> dict[SubnetAddress, PrivateIpRecord]:
         """All private IPs in the surveyed subnets, by (subnet OCID, address)."""
-        network, found = self.cloud.network, {}
+        network = self.cloud.network
+        found = {}
         locations = [self.locate(vip) for vip in self.cluster.vips]
         for key, subnet in self.subnets.items():
             needed = {family(address) for subnet_id, address in locations if subnet_id == key}

@@ -26,7 +26,8 @@ def _node_settings(inputs: VariableLookup, fact: Mapping[str, Any]) -> dict[str,
 
 
 def _on_node(vip: Mapping[str, Any], binding: Mapping[str, Any]) -> dict[str, Any]:
-    own, interface = vip.get("cloud") or {}, binding["vnic_id"]
+    own = vip.get("cloud") or {}
+    interface = binding["vnic_id"]
     if "routes" not in own:
         raise ValueError(
             f"the model lacks the objects of VIP {vip['name']!r}: expected the one that the role aws has completed"

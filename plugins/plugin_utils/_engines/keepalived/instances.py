@@ -38,7 +38,8 @@ def keepalived_instances(
         raise RefusalError(f"node {node!r}: expected one of the model's nodes, {model['nodes']}")
     sets = [set(keywords) for keywords in known]
     common = set.intersection(*sets) if sets else set()
-    interval, adverts = float(advert_int), int(down_timer_adverts)
+    interval = float(advert_int)
+    adverts = int(down_timer_adverts)
     shared: dict[str, Any] = {
         "interface": model["interfaces"][node],
         "is_heartbeat_link": node in model.get("heartbeat_links", ()),

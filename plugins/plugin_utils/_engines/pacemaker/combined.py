@@ -26,7 +26,8 @@ def refusals(running: Collection[str], addresses: Mapping[str, str], device: str
     """
     members = {node for text in running for node in corosync.running_members(text)}
     online = {number for text in running for number in corosync.online(text)}
-    known, up = {node.name for node in members}, {node.name for node in members if node.number in online}
+    known = {node.name for node in members}
+    up = {node.name for node in members if node.number in online}
     # Allow it if at most half of the nodes are up: such a cluster cannot fail over anyway, and the state between two
     # runs would cost it the quorum.
     if len(up) <= len(known) // 2:

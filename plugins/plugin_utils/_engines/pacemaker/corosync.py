@@ -21,7 +21,8 @@ class Member(NamedTuple):
 
 
 def _member(source: str, node: Mapping[str, str]) -> Member:
-    name, written = node.get("name", ""), node.get("nodeid", "0")
+    name = node.get("name", "")
+    written = node.get("nodeid", "0")
     number = parse_int(written, 0, 2**32 - 1)
     if number is None:
         raise RefusalError(f"{source} has nodeid {written!r} for {name}: expected a whole number of 32 bits")
@@ -89,7 +90,8 @@ def outdated(views: Mapping[str, Sequence[Member]], addresses: Mapping[str, str]
 
 def _partition(node: str, known_peers: Mapping[str, Collection[str]]) -> set[str]:
     """Return the node's partition: the nodes that it is connected to by mutual listing, directly or transitively."""
-    part, new = {node}, {node}
+    part = {node}
+    new = {node}
     while new:
         new = {other for one in new for other in known_peers[one] if one in known_peers[other]} - part
         part |= new

@@ -16,7 +16,8 @@ def problems(node: str, agents: Mapping[str, str], answers: Mapping[str, Mapping
     :param answers: the results of the module `fence_device_info`, by the node that each device fences
     """
     for other, answer in answers.items():
-        agent, label = agents[other], f"cloudvip_fence_device of {other}"
+        agent = agents[other]
+        label = f"cloudvip_fence_device of {other}"
         if answer["missing"]:
             yield f"{label}: {node} has no {answer['missing']}. Install its package there, or correct the name"
         for name in answer["unknown"]:

@@ -19,7 +19,8 @@ DELAY = "10s"
 ATTEMPTS = "100"
 # Resource priorities: the first VIP group gets TOP_PRIORITY, and each of the first RANKS groups half of the previous
 # one, so two nodes that hold groups never tie. Pacemaker's scores end at a million, so all further groups get 1.
-TOP_PRIORITY, RANKS = 262144, 10
+TOP_PRIORITY = 262144
+RANKS = 10
 
 
 def device(model: Model) -> dict[str, Any]:

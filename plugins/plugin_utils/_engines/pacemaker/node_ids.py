@@ -43,7 +43,8 @@ def corosync_ids(
                 # This entry is from the replaced machine of the same name. Reserve its ID, but do not reuse it.
                 names.setdefault(number, name)
                 continue
-            known_id, known_name = ids.setdefault(name, number), names.setdefault(number, name)
+            known_id = ids.setdefault(name, number)
+            known_name = names.setdefault(number, name)
             if (known_id, known_name) != (number, name):
                 other = f"{known_id} for {name}" if known_id != number else f"{number} for {known_name}"
                 raise RefusalError(

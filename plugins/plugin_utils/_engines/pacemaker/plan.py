@@ -38,7 +38,9 @@ class PacemakerCluster:
         self, model: Model, states: Mapping[str, NodeState], mark: str, leaving: str = "", device: str = ""
     ) -> None:
         """Determine the membership, and collect in `problems` the reasons to refuse the run."""
-        self._model, self._states, self._leaving = model, states, leaving
+        self._model = model
+        self._states = states
+        self._leaving = leaving
         self._membership = pacemaker_membership(states, model, mark, leaving, device)
         self.problems: list[str] = self._membership["problems"]
         members = {node: states[node] for node in self._membership["members"]}
@@ -99,7 +101,8 @@ class PacemakerCluster:
 
     def membership_of(self, node: str) -> dict[str, Any]:
         """Return a node's membership state: who owns its cluster, and whether the authkey must be distributed."""
-        members, own = self._membership["members"], node in self._membership["own"]
+        members = self._membership["members"]
+        own = node in self._membership["own"]
         return {
             "is_own": own,
             "has_foreign_conf": self._states[node]["conf"] != "" and not own,
@@ -187,9 +190,11 @@ def check_shell(shell: str, shells: Sequence[str], has_password: bool, distribut
     """Raise RefusalError if the platform lacks `pacemaker_shell`, or a pcs password is set for another shell."""
     if shell == "pcs" or (shell in shells and not has_password):
         return
-    why, lines = "as pacemaker_pcs_password is set", "one of the two lines"
+    why = "as pacemaker_pcs_password is set"
+    lines = "one of the two lines"
     if shell not in shells:
-        why, lines = f"the only one that {distribution} has", "the line"
+        why = f"the only one that {distribution} has"
+        lines = "the line"
     raise RefusalError(
         f"pacemaker_shell = '{shell}': expected pcs, {why}. Write pacemaker_shell: pcs, or remove {lines}. "
         "Nothing was touched."

@@ -61,7 +61,8 @@ def check_offered(system: str, packages: Sequence[str], enabling: Sequence[str],
             f"Nothing was touched. {found['stderr']}".strip()
         )
     # repoquery also lists source packages, and packages for other architectures.
-    architecture, offered = run(["uname", "--machine"])["stdout"].strip(), set(found["stdout"].split())
+    architecture = run(["uname", "--machine"])["stdout"].strip()
+    offered = set(found["stdout"].split())
     if lacking := [name for name in missing if not {f"{name}/{architecture}", f"{name}/noarch"} & offered]:
         raise RefusalError(
             f"cloudvip_engine = 'pacemaker': expected its packages; no repository of {system} has {', '.join(lacking)} "

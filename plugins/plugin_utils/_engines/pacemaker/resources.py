@@ -36,7 +36,8 @@ ALERT = {"id": "cloudvip.lost", "path": "/usr/lib/cloudvip/alert", "events": ["n
 CLAIM_SECONDS = 60
 # The least timeout of a stop or a monitor, and the number of pauses of one token timeout that every operation outlasts.
 # A node that corosync tolerates must not fail an operation.
-_LOCAL_SECONDS, _PAUSES = 20, 4
+_LOCAL_SECONDS = 20
+_PAUSES = 4
 
 
 def pacemaker_resources(
@@ -54,7 +55,8 @@ def pacemaker_resources(
     lost = sorted(groups.keys() - revisions.keys())
     if lost:
         raise RefusalError(f"revisions = {dict(revisions)!r}: expected one for each group, {lost} have none")
-    wanted, timeouts = model.get("services", ()), systemd.timeouts(map(systemd.parse, units))
+    wanted = model.get("services", ())
+    timeouts = systemd.timeouts(map(systemd.parse, units))
     following = services.plan(wanted, timeouts, fencing.is_on(model))
     expiry = {"failure-timeout": services.failure_timeout(wanted, timeouts) if wanted else FAILURE_TIMEOUT}
     fences = [{"id": FENCE, **fencing.device(model)}] if "fencing" in model else []

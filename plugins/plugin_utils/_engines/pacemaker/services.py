@@ -127,7 +127,8 @@ def _timeouts(service: Mapping[str, Any], timeouts: Mapping[str, Mapping[str, in
 def _resource(
     service: Mapping[str, Any], timeouts: Mapping[str, Mapping[str, int]], meta: Mapping[str, str]
 ) -> dict[str, Any]:
-    unit, times = service["unit"], _timeouts(service, timeouts)
+    unit = service["unit"]
+    times = _timeouts(service, timeouts)
     return {
         "id": _id(service),
         "state": "present",

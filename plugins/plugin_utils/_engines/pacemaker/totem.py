@@ -69,7 +69,8 @@ def _read(label: str, value: object, allowed: Allowed, problems: Problems) -> st
 
 def _check_timers(numbers: Mapping[str, int], token: int, consensus: int, problems: Problems) -> None:
     """Report timers that corosync would refuse, or with which a healthy cluster would lose its token."""
-    tries, shortest = "token_retransmits_before_loss_const", OPTIONS["token_retransmit"][0]
+    tries = "token_retransmits_before_loss_const"
+    shortest = OPTIONS["token_retransmit"][0]
     retransmit = numbers.get("token_retransmit", int(token / (numbers.get(tries, 4) + 0.2)))
     if retransmit < int(shortest):
         expectation = f"a number that leaves {shortest} ms for each retransmission within pacemaker_token, {token}"

@@ -86,7 +86,8 @@ def needs_oci_administrator(
     model: dict[str, Any] | None = None,
 ) -> Result:
     """Return in `is_needed` whether an administrator has to grant the nodes permissions. Makes no API call."""
-    facts, failures = node_facts(task, nodes), _failures(task, nodes)
+    facts = node_facts(task, nodes)
+    failures = _failures(task, nodes)
     return plan_administrator(
         OciInputs(task.node, facts, failures, compartment_id=compartment_id, model=model, private_ips=private_ips)
     )
