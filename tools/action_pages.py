@@ -61,8 +61,9 @@ def _tasks_in(value: object) -> Iterator[tuple[str, dict[str, Any]]]:
             if (key := f"cloudvip.ha.{name}") in value:
                 yield name, {"name": value["name"].rpartition(" | ")[2], key: value[key]}
         value = list(value.values())
-    for each in value if isinstance(value, list) else ():
-        yield from _tasks_in(each)
+    if isinstance(value, list):
+        for each in value:
+            yield from _tasks_in(each)
 
 
 def functions(name: str) -> Mapping[str, Callable[..., Any]]:

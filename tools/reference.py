@@ -35,8 +35,21 @@ FURTHER_ENTRY_POINTS = {"node": {"preflight", "fit", "model"}, "keepalived": {"p
 # The inputs, without the role's prefix, that the playbooks set or that follow from the model. A README omits them.
 INTERNAL_INPUTS = {
     "applies_settings",
-    *("engine", "examine_cluster", "fencing", "fencing_credential", "free_address", "instance_ids", "keep_open"),
-    *("keep_settings", "leaving_node", "missing_permissions", "node", "private_ips", "revisions", "tears_down", "vnic"),
+    "engine",
+    "examine_cluster",
+    "fencing",
+    "fencing_credential",
+    "free_address",
+    "instance_ids",
+    "keep_open",
+    "keep_settings",
+    "leaving_node",
+    "missing_permissions",
+    "node",
+    "private_ips",
+    "revisions",
+    "tears_down",
+    "vnic",
 }
 # The sentence of an input's description that explains a computed default.
 BY_DEFAULT = re.compile(r" By default (.+?)\.(?= |$)")

@@ -50,7 +50,9 @@ def regressions(old: Simulate, new: Simulate, resources: Collection[str], failov
     before = holders(old(None), resources)
     after = holders(new(None), resources)
     found = [f"{name} would stop" for name in before if name not in after]
-    for failed in sorted(set(before.values())) if failover and not found else ():
+    if found or not failover:
+        return found
+    for failed in sorted(set(before.values())):
         rescued = holders(new(failed), resources)
         stranded = [name for name, node in before.items() if node == failed and rescued.get(name, failed) == failed]
         rescued_before = holders(old(failed), resources) if stranded else {}

@@ -290,8 +290,10 @@ def automatic_profiles(run: Run, folder: str = PROFILES) -> FrozenSet[str]:
     NetworkManager also generates profiles, marked as external, for interfaces that another program configures. Those do
     not count.
     """
+    if not os.path.isdir(folder):
+        return frozenset()
     found = set()
-    for name in os.listdir(folder) if os.path.isdir(folder) else []:
+    for name in os.listdir(folder):
         text = _read(os.path.join(folder, name)) or ""
         interface = re.search(r"^interface-name=(\S+)$", text, re.MULTILINE)
         if interface and "nm-generated=true" in text and "external=true" not in text:

@@ -106,8 +106,9 @@ def _applied_services(config: Mapping[str, Any]) -> List[Dict[str, Any]]:
 def status(printed: Dict[str, Any]) -> Dict[str, Any]:
     """Complete the output of `cloudvip status --json`. Earlier agents list failed services only for the whole node."""
     failed = printed.get("failed_services")
-    for group in printed.get("groups", {}).values() if failed else ():
-        group.setdefault("failed_services", failed)
+    if failed:
+        for group in printed.get("groups", {}).values():
+            group.setdefault("failed_services", failed)
     return {"program_version": "0.1.0", **printed}
 
 

@@ -18,8 +18,19 @@ _DEVICE = "fence_device"
 _GUARDED = (_DEVICE, "notify", "checks", "elector")
 # The keys of a health check whose values are not secret. The empty key stands for a value without a key.
 _PLAIN_KEYS = (
-    *("", "name", "type", "group", "host", "port", "url", "status", "process"),
-    *("interval", "timeout", "fall", "rise"),
+    "",
+    "name",
+    "type",
+    "group",
+    "host",
+    "port",
+    "url",
+    "status",
+    "process",
+    "interval",
+    "timeout",
+    "fall",
+    "rise",
 )
 # Splits a URL into scheme, login, host and the rest. The password in the login may contain any character.
 _URL = re.compile(r"([A-Za-z][A-Za-z0-9+.-]*://)(.*@)?([^/?#\s]*)(.*)", re.S)
@@ -30,8 +41,14 @@ _SERVICE = re.compile(r"\w+_services\b(?:\[\d+\])?(.*)", re.S)
 _SERVICE_CHECK = re.compile(r"^\w+_services\b.*\.check\b")
 _SERVICE_TEST = re.compile(r"^(\w+_services\b.*)\.test(?=(\[\d+\])*( of \S+)?$)")
 _PLAIN_OF_SERVICE = (
-    *(".name", ".unit", ".agent", ".group", ".essential"),
-    *(".timeouts.start", ".timeouts.stop", ".timeouts.monitor"),
+    ".name",
+    ".unit",
+    ".agent",
+    ".group",
+    ".essential",
+    ".timeouts.start",
+    ".timeouts.stop",
+    ".timeouts.monitor",
 )
 # A message may quote a single argument of a command, or a single part of a URL.
 _SEPARATORS = re.compile(r"""[\s/?#&=:@'",;]+""")

@@ -78,9 +78,10 @@ def main() -> None:
         nodes = ids if params["state"] == "present" else []
         request = policy.InlinePolicyRequest(name, params["cluster"], nodes, params["statements"])
         planned = policy.plan_policy(aws, request, policy.read(aws, name, ids))
-        for key, found in instances.items() if params["stoppable"] else ():
-            for obstacle in stops.StopChecker(aws).obstacles(found):
-                planned.problems.append(f"{key}: expected an instance that fencing can stop; this one {obstacle}")
+        if params["stoppable"]:
+            for key, found in instances.items():
+                for obstacle in stops.StopChecker(aws).obstacles(found):
+                    planned.problems.append(f"{key}: expected an instance that fencing can stop; this one {obstacle}")
         return planned
 
     steps.run(module, plan)

@@ -102,7 +102,12 @@ def query(device: Mapping[str, Any]) -> Dict[str, Any]:
     left_out = [name for name in device.get("switched_off", ()) if is_off_by_default(name.replace("-", "_"), metadata)]
     options = {name: value for name, value in device["options"].items() if name not in left_out}
     status, output = run(agent, {**options, "action": "status"})
-    power = "on" if status == 0 else "off" if status == 2 and "status: off" in output.lower() else "unknown"
+    if status == 0:
+        power = "on"
+    elif status == 2 and "status: off" in output.lower():
+        power = "off"
+    else:
+        power = "unknown"
     for secret in device["secrets"]:
         output = output.replace(secret, "…")
     return {**answer, "power": power, "output": " ".join(output.split())[-500:]}

@@ -279,11 +279,12 @@ class Firewalld:
         where = self.zones()
         saved = firewalld.list_setting(self._call_saved(where.default, "getSettings2"), "interfaces")
         bound = [name for name in interfaces if name in saved]
-        for name in [] if self._module.check_mode else bound:
-            if name in where.interfaces.get(where.default, ()):
-                self.call(".zone", "removeInterface", "ss", where.default, name)
-            # If NetworkManager has the interface again, firewall-cmd would change its profile instead of the zone.
-            self._call_saved(where.default, "removeInterface", "s", name)
+        if not self._module.check_mode:
+            for name in bound:
+                if name in where.interfaces.get(where.default, ()):
+                    self.call(".zone", "removeInterface", "ss", where.default, name)
+                # If NetworkManager has the interface again, firewall-cmd would change its profile instead of the zone.
+                self._call_saved(where.default, "removeInterface", "s", name)
         return [f"remove {name} from the zone {where.default}\n" for name in bound]
 
     def lost_by_reload(self) -> List[str]:

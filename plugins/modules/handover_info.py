@@ -59,13 +59,14 @@ Run = Callable[..., str]
 def busy_resources(cib: ET.Element, node: str) -> Iterator[Dict[str, str]]:
     """Yield the pending start, stop, promote and demote operations on a node, with their timeouts, from the CIB."""
     default = cib.find("configuration/op_defaults//nvpair[@name='timeout']")
+    default_timeout = None if default is None else default.get("value")
     for resource in cib.iterfind(f"status/node_state[@uname='{node}']//lrm_resource"):
         # Strip the instance number of a clone, as in name:0.
         name = resource.get("id", "").partition(":")[0]
         for begun in resource.iterfind("lrm_rsc_op[@op-status='-1']"):
             operation = begun.get("operation", "")
             own = cib.find(f"configuration//primitive[@id='{name}']/operations/op[@name='{operation}'][@timeout]")
-            timeout = own.get("timeout") if own is not None else default.get("value") if default is not None else None
+            timeout = default_timeout if own is None else own.get("timeout")
             if operation in _OPERATIONS:
                 yield {"name": _inventory_name(name), "operation": operation, "timeout": timeout or _DEFAULT_TIMEOUT}
 

@@ -222,10 +222,10 @@ def run(module: AnsibleModule, connect: Callable[[AnsibleModule], session.OciSes
         found = [(requests[p.address], p) for p in current if p.address in by_subnet.get(p.subnet_id, ())]
         users = references(network, [p for r, p in found if is_deleted(r, p) and not r.delete_in_use])
         # Only warn in check mode: in a real run, an earlier task may remove these references first.
-        for key, referring in users.items() if module.check_mode else ():
-            module.warn(
-                f"{key} can only be deleted once these references are removed: {', '.join(r.text for r in referring)}"
-            )
+        if module.check_mode:
+            for key, referring in users.items():
+                texts = ", ".join(reference.text for reference in referring)
+                module.warn(f"{key} can only be deleted once these references are removed: {texts}")
         holders = cloud.compute.instance_names(p.vnic_id for r, p in found if is_used_by_others(r, p))
         todo = plan(network, list(requests.values()), current, {} if module.check_mode else users, holders)
         if module.check_mode:

@@ -154,9 +154,14 @@ SERVICES = ("pacemaker", "corosync", "corosync-qdevice", "cloudvip-vrrp", "pcsd"
 # The keys to read from corosync-cmapctl. Not all of `totem.`, because a foreign corosync.conf may put its secret key
 # there.
 CMAP_KEYS = (
-    *("totem.token", "totem.consensus", "totem.cluster_name", "totem.interface."),
+    "totem.token",
+    "totem.consensus",
+    "totem.cluster_name",
+    "totem.interface.",
     *(f"totem.{name}" for name in OPTIONS),
-    *("nodelist.", "quorum.", "runtime.members."),
+    "nodelist.",
+    "quorum.",
+    "runtime.members.",
 )
 _KEY = re.compile(r"^\s*key\s*:.*\n?", re.MULTILINE)
 

@@ -99,7 +99,9 @@ def add(plan: AwsPlan, request: AwsVipsRequest, vpc: Vpc, vip: AwsVip, subnet: s
     if problem := _problem(request, vpc, vip, subnet, bool(own)):
         expected = f"a free address of {vpc.networks[subnet]}"
         plan.problems.append(f"{vip.label}.address = {address!r}: expected {expected}: {problem}")
-    origin = (own.origin if own else owner) if owner else ""
+    origin = ""
+    if owner:
+        origin = own.origin if own else owner
     tags = vpc.tags(reservation)
     if owner and not own:
         plan.brought.append(f"the address {address}")

@@ -18,7 +18,9 @@ def _stopped_tool(path: str, is_only_interface: bool) -> str:
     """Return the image's tool to which an entry of `Files` belongs, if cloudvip stops that tool. Otherwise ""."""
     if "cloud-init" in path:
         return "cloud-init" if is_only_interface else ""
-    return "amazon-ec2-net-utils" if path.startswith("/run/") else "" if path.startswith("/") else path
+    if path.startswith("/run/"):
+        return "amazon-ec2-net-utils"
+    return "" if path.startswith("/") else path
 
 
 def problems(

@@ -80,7 +80,9 @@ def add(plan: AwsPlan, request: AwsVipsRequest, vpc: Vpc, vip: AwsVip, holder: s
             continue
         if route and not mark:
             plan.brought.append(subject)
-        origin = (mark.origin if mark else target(route)) if route else ""
+        origin = ""
+        if route:
+            origin = mark.origin if mark else target(route)
         # Any other new route than the VIP's own may divert traffic that has had a path so far.
         phase = plan.steps if route or destination == f"{vip.address}/32" else plan.routes
         phase += plan.mark_steps(

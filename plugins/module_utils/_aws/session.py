@@ -31,8 +31,15 @@ T = TypeVar("T")
 _DENIED = ("UnauthorizedOperation", "AccessDenied", "AccessDeniedException")
 # The keys that identify an object in error messages. An object also has its parents' IDs, so specific keys come first.
 _ID_KEYS = (
-    *("AllocationId", "SubnetCidrReservationId", "RouteTableId", "NetworkInterfaceId", "GroupId", "VolumeId"),
-    *("InstanceId", "SubnetId", "VpcId"),
+    "AllocationId",
+    "SubnetCidrReservationId",
+    "RouteTableId",
+    "NetworkInterfaceId",
+    "GroupId",
+    "VolumeId",
+    "InstanceId",
+    "SubnetId",
+    "VpcId",
 )
 OWN_TAGS = "cloudvip-*"
 

@@ -211,8 +211,11 @@ def _plan_removal(
 ) -> None:
     mark = group.mark if request.cluster else Mark("", True)
     is_made = bool(mark and mark.is_made and mark.cluster == (request.cluster or ""))
-    nodes = group.members if request.evicts else [*group.joined, *(request.members or ())]
-    ours = nodes if is_made else group.joined if mark and mark.cluster == request.cluster else ()
+    ours: Collection[str] = ()
+    if is_made:
+        ours = group.members if request.evicts else [*group.joined, *(request.members or ())]
+    elif mark and mark.cluster == request.cluster:
+        ours = group.joined
     plan.leftovers += _leaving(plan, api, group, [member for member in group.members if member in ours], subject)
     peer_rules = [key for key, rule in group.rules.items() if is_peer_rule(rule.shown())]
     plan_removal(

@@ -36,7 +36,9 @@ class Step(NamedTuple):
     def __str__(self) -> str:
         if (self.before, self.after) in (("on", "off"), ("off", "on"), (True, False), (False, True)):
             return f"switch {'on' if self.after in ('on', True) else 'off'} {self.subject}"
-        verb = "remove" if self.after is None else "add" if self.before is None else "change"
+        if self.after is None:
+            return f"remove {self.subject}"
+        verb = "add" if self.before is None else "change"
         return f"{verb} {self.subject}"
 
 

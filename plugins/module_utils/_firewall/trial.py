@@ -119,7 +119,6 @@ class RulePlacer:
 
     def _wanted_rule(self, found: Problem) -> WantedRule:
         """Return a rule of the trial's. The node's own address is left out of those for the cluster's traffic."""
-        way = (found["incoming"], found["outgoing"])
         return WantedRule(
             found["kind"],
             (found["table"], found["chain"]),
@@ -127,10 +126,17 @@ class RulePlacer:
             "" if found["kind"] == PEERS else found["destination"],
             found["protocol"],
             found["ports"],
-            (way,) if any(way) else placement.all_routed(self.wanted) if found["kind"] == FORWARD else (),
+            self._ways(found),
             found["position"],
             (found["earliest"], found["position"]),
         )
+
+    def _ways(self, found: Problem) -> Sequence[Tuple[str, str]]:
+        """Return the pairs of incoming and outgoing interface to which the rule for a problem is limited."""
+        way = (found["incoming"], found["outgoing"])
+        if any(way):
+            return (way,)
+        return placement.all_routed(self.wanted) if found["kind"] == FORWARD else ()
 
     def _describe(self, text: RuleText, problems: Sequence[Problem]) -> Iterator[str]:
         for problem in problems:

@@ -248,7 +248,7 @@ def _rule(item: Item, group_id: str) -> SecurityRule:
     direction = item.get("direction") or item.require("direction")
     end = _ENDS.get(direction.lower())
     peer = item.require(end) if end else ""
-    (ports, source_ports) = _port_ranges(item)
+    ports, source_ports = _port_ranges(item)
     icmp = item.part("icmp_options")
     protocol = item.require("protocol")
     description = item.get("description") or ""

@@ -280,4 +280,6 @@ class OpenStackProvider:
 def _state(each: VipSpec) -> floating_ip.State:
     if not each.is_wanted:
         return "gone"
-    return "kept" if each.public_ip is None else "present" if each.public_ip else "absent"
+    if each.public_ip is None:
+        return "kept"
+    return "present" if each.public_ip else "absent"

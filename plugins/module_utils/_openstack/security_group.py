@@ -138,13 +138,13 @@ class NeutronSecurityGroups:
         """Return the plan of `plan_group`, plus the removal of Neutron's default rules and of stale membership tags."""
         plan = plan_group(self, request, chosen)
         plan.problems += self._stateless_problems(request, chosen)
-        for group in chosen if request.is_wanted else ():
-            plan.steps[:0] = self._without_defaults(request, group)
-        for group in () if request.is_wanted else chosen:
+        for group in chosen:
+            if request.is_wanted:
+                plan.steps[:0] = self._without_defaults(request, group)
+                continue
             for port in self._ports.values():
-                plan.leftovers += tag_steps(
-                    self.neutron, f"the port {port.id}", port, {*port.tags} - {MEMBER + group.id}
-                )
+                remaining = {*port.tags} - {MEMBER + group.id}
+                plan.leftovers += tag_steps(self.neutron, f"the port {port.id}", port, remaining)
         return plan
 
     def _stateless_problems(self, request: SecurityGroupRequest, chosen: Sequence[SecurityGroupState]) -> list[str]:

@@ -135,8 +135,9 @@ class Removal:
             self.leftovers.append(f"{path}: it is not as cloudvip wrote it{saved}")
 
     def _state(self) -> None:
-        for name in () if self._engine_is_foreign else self._of("trees"):
-            self._delete(Path(name))
+        if not self._engine_is_foreign:
+            for name in self._of("trees"):
+                self._delete(Path(name))
         for name, entry in self._of("contents").items():
             original = entry.get("original", "")
             if self._engine_is_foreign:

@@ -19,8 +19,19 @@ from .site import vip_mtus, vip_ports
 
 # The model's keys that go into the digest besides the groups. With stale values, a node would fail over wrongly.
 _SERVING = (
-    *("engine", "nodes", "addresses", "quorum_device", "fencing", "fence_agents", "instances", "node_ids"),
-    *("services", "checks", "router", "routed_groups", "routing"),
+    "engine",
+    "nodes",
+    "addresses",
+    "quorum_device",
+    "fencing",
+    "fence_agents",
+    "instances",
+    "node_ids",
+    "services",
+    "checks",
+    "router",
+    "routed_groups",
+    "routing",
 )
 
 

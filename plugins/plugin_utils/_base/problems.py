@@ -201,7 +201,9 @@ def checked_entry(
         problems.add_message(f"{label}.{key} is empty: expected {_NEVER_EMPTY[key]}")
     given = {key: value for key, value in entry.items() if key in keys and value is not None}
     # Searching thousands of networks value by value is slow.
-    for key in list(given) if _MAY_HAVE_PLACEHOLDER.search(repr(given)) else ():
+    if not _MAY_HAVE_PLACEHOLDER.search(repr(given)):
+        return label, given
+    for key in list(given):
         known = len(problems.messages)
         check_placeholders(given[key], problems, f"{label}.{key}")
         # Report a placeholder only once, and not also as a bad address.

@@ -17,7 +17,7 @@ def pause(waited: float, shortest: float) -> float:
 def rounds(limit: float, shortest: float) -> list[int]:
     """Return the loop items [2, 3, ...] for as many further polling rounds as are needed to wait `limit` seconds."""
     waited = 0.0
-    numbers = list[int]()
+    numbers: list[int] = []
     while waited < limit:
         waited += pause(waited, shortest)
         numbers.append(len(numbers) + 2)

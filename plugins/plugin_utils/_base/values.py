@@ -134,4 +134,6 @@ def nice_json(value: object) -> str:
 
 def quoted(value: object) -> str:
     """Format a value in quotes, to show the user how to keep YAML from parsing it as another type."""
-    return repr("" if value is None else str(value) if text(value) else format_value(value))
+    if value is None:
+        return repr("")
+    return repr(str(value) if text(value) else format_value(value))

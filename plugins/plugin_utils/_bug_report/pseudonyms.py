@@ -22,11 +22,18 @@ _SHORTEST_ID = 4
 _WELL_KNOWN = tuple(
     ipaddress.ip_network(network)
     for network in (
-        *("0.0.0.0/8", "127.0.0.0/8", "::/96", "fe80::/128"),
+        "0.0.0.0/8",
+        "127.0.0.0/8",
+        "::/96",
+        "fe80::/128",
         # Multicast, broadcast and netmasks.
-        *("224.0.0.0/3", "ff00::/8"),
+        "224.0.0.0/3",
+        "ff00::/8",
         # The clouds' metadata, DNS and time services.
-        *("169.254.0.0/16", "fd00:ec2::/64", "fd00:c1::/64", "fe80::a9fe:a9fe/128"),
+        "169.254.0.0/16",
+        "fd00:ec2::/64",
+        "fd00:c1::/64",
+        "fe80::a9fe:a9fe/128",
         # The marker addresses that a keepalived master puts on `lo`, and the example addresses in messages.
         "192.0.2.0/24",
     )

@@ -44,8 +44,15 @@ fi | awk '
 
 PACKAGES = [
     *(package for engine in ENGINES.values() for package in engine.packages),
-    *("conntrackd", "conntrack-tools", "firewalld", "nftables", "NetworkManager", "network-manager", "systemd"),
-    *("selinux-policy", "fapolicyd"),
+    "conntrackd",
+    "conntrack-tools",
+    "firewalld",
+    "nftables",
+    "NetworkManager",
+    "network-manager",
+    "systemd",
+    "selinux-policy",
+    "fapolicyd",
 ]
 
 

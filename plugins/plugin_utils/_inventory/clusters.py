@@ -14,7 +14,8 @@ from .._base.problems import ModelError, Problems
 
 # Groups that the playbooks create at run time. They are never clusters.
 MADE_BY_PLAYBOOKS = {
-    *("cloudvip_serving", "cloudvip_leaving"),
+    "cloudvip_serving",
+    "cloudvip_leaving",
     *(f"cloudvip_turn_{turn:02}" for turn in range(16)),
 }
 

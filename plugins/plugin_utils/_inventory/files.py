@@ -152,7 +152,9 @@ def _yaml_errors(path: str, hosts: bool) -> Iterator[str]:
     for variable, entries in _pairs(tree):
         if str(variable.value).startswith("cloudvip_") and not isinstance(entries, yaml.ScalarNode):
             yield from (f"{path}: {problem}" for problem in length_problems(variable.value, len(entries.value)))
-    for name in _host_names(tree) if hosts else ():
+    if not hosts:
+        return
+    for name in _host_names(tree):
         if name.tag.rpartition(":")[2] in ("int", "float", "bool", "timestamp"):
             where = f"{path}, line {name.start_mark.line + 1}"
             yield f"{where}: expected a host name in quotes, '{name.value}'; unquoted, it is not a YAML string"
@@ -175,8 +177,10 @@ def _failed_lines(text: str, error: yaml.MarkedYAMLError) -> list[tuple[int, str
 
 def _plain_scalars(text: str) -> Iterator[tuple[int, str]]:
     """Yield each unquoted string with its line, up to a syntax error. Skips a text without no-break spaces."""
+    if "\u00a0" not in text:
+        return
     with contextlib.suppress(yaml.YAMLError):
-        for event in yaml.parse(text, Loader=yaml.SafeLoader) if "\u00a0" in text else ():
+        for event in yaml.parse(text, Loader=yaml.SafeLoader):
             if isinstance(event, yaml.ScalarEvent) and event.start_mark and not event.style:
                 yield event.start_mark.line, event.value
 

@@ -15,8 +15,18 @@ HostVars = Mapping[str, Mapping[str, Any]]
 
 # Variables that are not scanned for placeholders: the model checks them separately, or the playbook derives them.
 _NO_PLACEHOLDERS = (
-    *("vips", "pods", "generated_vips", "generated_pods", "checks", "notify", "services", "cluster"),
-    *("nodes", "present_nodes", "model", "status"),
+    "vips",
+    "pods",
+    "generated_vips",
+    "generated_pods",
+    "checks",
+    "notify",
+    "services",
+    "cluster",
+    "nodes",
+    "present_nodes",
+    "model",
+    "status",
 )
 
 

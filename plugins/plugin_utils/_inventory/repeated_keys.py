@@ -53,7 +53,7 @@ class _Search:
 
     def _in_ini(self, text: str) -> Iterator[Repetition]:
         section = ""
-        lines = dict[tuple[str, str], int]()
+        lines: dict[tuple[str, str], int] = {}
         for number, line in enumerate(text.splitlines()):
             if header := _SECTION.fullmatch(line):
                 section = header[1]

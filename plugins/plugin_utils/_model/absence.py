@@ -15,7 +15,13 @@ from .._engines import engine_of
 # The keys of a node's `cloudvip_vnic` fact that are stored on its peers. Only stable ones, to keep runs idempotent.
 _NODE_KEYS = ("instance_id", "tenancy_id", "compartment_id", "region", "realm_domain", "availability_domain")
 _INTERFACE_KEYS = (
-    *("vnic_id", "mac", "private_ip", "subnet_cidr", "ipv6_subnet_cidr", "virtual_router_ip", "ipv6_virtual_router_ip"),
+    "vnic_id",
+    "mac",
+    "private_ip",
+    "subnet_cidr",
+    "ipv6_subnet_cidr",
+    "virtual_router_ip",
+    "ipv6_virtual_router_ip",
     "interface",
 )
 # Stand-ins for the keys that are not stored. They only affect the absent node's own configuration, which the run does

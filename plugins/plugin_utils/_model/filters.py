@@ -43,7 +43,7 @@ class FilterParser:
 
     def __init__(self, problems: Problems) -> None:
         self._problems = problems
-        self._parsed = dict[tuple[str, str], tuple[NetworkRule, ...] | None]()
+        self._parsed: dict[tuple[str, str], tuple[NetworkRule, ...] | None] = {}
 
     def parse(self, value: object, label: str, key: str) -> tuple[NetworkRule, ...] | None:
         """Return one rule for each port range and peer, or None if all pass. `key` is one of `PEER_KEYS`."""

@@ -134,7 +134,8 @@ def parse_network(value: object, variable: str, version: int, problems: Problems
         single = f"{address}/{network.max_prefixlen}"
         expectation = f"a network or one address; write {key}: {network} or {key}: {single}"
     elif not slash and address.endswith((".0", "::")):
-        length = 0 if network.network_address.is_unspecified else 24 if version == 4 else 64
+        usual_length = 24 if version == 4 else 64
+        length = 0 if network.network_address.is_unspecified else usual_length
         expectation = f"the prefix length of the network too, such as {address}/{length}"
     else:
         return network

@@ -139,7 +139,8 @@ def disk_of(service: Mapping[str, Any]) -> dict[str, str] | None:
 
 
 def _group(label: str, value: object, groups: Collection[str], problems: Problems) -> str | None:
-    name = text(value if value is not None else "main" if "main" in groups or not groups else next(iter(groups)))
+    default = "main" if "main" in groups or not groups else next(iter(groups))
+    name = text(default if value is None else value)
     if value is None and len(groups) > 1 and "main" not in groups:
         problems.add_message(f"{label}.group is not set: expected the VIP group that it follows, {' or '.join(groups)}")
     elif groups and name not in groups:

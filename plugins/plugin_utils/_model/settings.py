@@ -30,7 +30,12 @@ CHOICES = {
 SWITCHES = ("metrics", "secure_logging", *(name for cloud in CLOUDS.values() for name in cloud.switches))
 # All variables that an inventory may set, without the prefix `cloudvip_`.
 VARIABLES = (
-    *("absent_nodes", "former_nodes", "cluster", "nodes", "vips", "metrics_directory"),
+    "absent_nodes",
+    "former_nodes",
+    "cluster",
+    "nodes",
+    "vips",
+    "metrics_directory",
     *TABLE,
     *SWITCHES,
     *(name for cloud in CLOUDS.values() for name in cloud.variables),

@@ -62,10 +62,11 @@ def check(cluster: ClusterStatuses, node: str, is_on: bool) -> None:
         raise RefusalError(old)
     others = [name for name in cluster.nodes if name != node]
     # `cloudvip maintenance` on the node runs all other checks, and this one too if --limit excludes the other nodes.
-    for group in cluster.statuses[node]["groups"] if is_on and others and not is_withdrawn(cluster, node) else ():
-        if not ready_nodes(cluster, others, group, Occasion.FAILOVER):
-            heading = f"No other node than {node} could serve group {group}. Nothing was touched."
-            raise RefusalError("\n- ".join([heading, *refusals(cluster, others, group, Occasion.FAILOVER)]))
+    if is_on and others and not is_withdrawn(cluster, node):
+        for group in cluster.statuses[node]["groups"]:
+            if not ready_nodes(cluster, others, group, Occasion.FAILOVER):
+                heading = f"No other node than {node} could serve group {group}. Nothing was touched."
+                raise RefusalError("\n- ".join([heading, *refusals(cluster, others, group, Occasion.FAILOVER)]))
     if is_on and (unseen := unseen_refusals(cluster, node, cluster.held_by(node))):
         raise RefusalError(
             "\n- ".join([f"The groups of {node} might go to the wrong node. Nothing was touched.", *unseen])

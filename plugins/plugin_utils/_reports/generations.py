@@ -26,8 +26,8 @@ def outdated_nodes(statuses: Mapping[str, Status]) -> dict[str, str]:
 
 
 def _missed_changes(own: Status, other: Status) -> bool:
-    (number, digest) = _generation(own)
-    (other_number, other_digest) = _generation(other)
+    number, digest = _generation(own)
+    other_number, other_digest = _generation(other)
     if number:
         return other_number >= number and other_digest != digest
     return _migrations.has_missed(own, other)

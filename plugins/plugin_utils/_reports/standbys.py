@@ -80,8 +80,10 @@ def socket_warnings(status: Status) -> Iterator[str]:
 def _other_files(unit: str, holder: Status, standby: Status) -> list[str]:
     """Return the files that differ, unless the standby has started the service since their last change anywhere."""
     own, running = (status.get("units", {}).get(unit) for status in (standby, holder))
+    if not own or not running:
+        return []
     found = []
-    for path in sorted({*own["files"], *running["files"]}) if own and running else ():
+    for path in sorted({*own["files"], *running["files"]}):
         digests, times = zip(*(each["files"].get(path, ("", 0)) for each in (own, running)), strict=True)
         if digests[0] != digests[1] and max(times) >= own["started_at"]:
             found.append(path)

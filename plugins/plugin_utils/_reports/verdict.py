@@ -292,11 +292,12 @@ def _all_node_problems(cluster: ClusterStatuses) -> Iterator[Problem]:
         may_heal = not is_withdrawn(cluster, node)
         for text, is_temporary, remedy in node_problems(cluster, node):
             yield Problem(f"{node}: {text}", is_temporary and may_heal, remedy)
-    for node, status in cluster.statuses.items() if len(cluster.nodes) > 1 else ():
+    if len(cluster.nodes) <= 1:
+        return
+    for node, status in cluster.statuses.items():
         if status.get("quorum_problem"):
-            yield Problem(
-                f"{node}: {status['quorum_problem']}", not any(is_withdrawn(cluster, n) for n in cluster.nodes)
-            )
+            is_temporary = not any(is_withdrawn(cluster, each) for each in cluster.nodes)
+            yield Problem(f"{node}: {status['quorum_problem']}", is_temporary)
 
 
 def node_problems(cluster: ClusterStatuses, node: str) -> Iterator[Problem]:
@@ -307,7 +308,9 @@ def node_problems(cluster: ClusterStatuses, node: str) -> Iterator[Problem]:
     ]
     for kind, text, remedy, is_temporary in found:
         yield Problem(text if kind in _PRESENCE_KINDS else f"would not take over: {text}", is_temporary, remedy)
-    for vip in _vips(cluster.statuses[node]) if node in cluster.statuses else ():
+    if node not in cluster.statuses:
+        return
+    for vip in _vips(cluster.statuses[node]):
         if vip.get("pending_cause"):
             # The node reports it as a defect or as missing, with a remedy.
             continue

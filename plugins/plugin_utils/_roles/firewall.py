@@ -103,7 +103,7 @@ class FirewallPlanner(RolePlanner):
     def _opening(self, keep_open: bool) -> dict[str, Any]:
         """Return the traffic that the firewall must allow. With `keep_open`, include the traffic that it allows now."""
         task = self.task
-        (states, stored) = self._read_state()
+        states, stored = self._read_state()
         fact = task.variables["ansible_facts"].get("cloudvip_vnic", {})
         active = firewall_opening.active_opening(stored, fact, task.node)
         kept = active if keep_open else None

@@ -169,8 +169,10 @@ def _overlapping(old: list[ModelEntry], new: list[ModelEntry], pairs: list[Pair]
     settled = [pair for pair in pairs if pair[0].identity == pair[1].identity]
     known = {(before.identity, after.identity) for before, after in pairs}
     changed = [(entry, _hosts(entry)) for entry in _unpaired(old, [pair[0] for pair in settled])]
+    if not changed:
+        return []
     found = []
-    for after in _unpaired(new, [pair[1] for pair in settled]) if changed else ():
+    for after in _unpaired(new, [pair[1] for pair in settled]):
         hosts = _hosts(after)
         found += [(before, after) for before, had in changed if had.overlaps(hosts)]
     return [pair for pair in found if (pair[0].identity, pair[1].identity) not in known]

@@ -39,7 +39,9 @@ def former_owners(model: Model, fact: Mapping[str, Any]) -> list[list[str]]:
 def reassigned_ranges(model: Model, absent: Collection[str]) -> Iterator[str]:
     """Yield a refusal for each network of the model that has addresses of one of its `former_owners`."""
     formers = [(Owner(*fields), IPv4Network(fields[-1])) for fields in model.get("former_owners", ())]
-    for owner in sorted(_owners(model)) if formers else ():
+    if not formers:
+        return
+    for owner in sorted(_owners(model)):
         addresses = IPv4Network(owner.known_as)
         for former in (each for each, had in formers if had.overlaps(addresses)):
             if not _is_same_customer(former, owner):

@@ -19,9 +19,9 @@ from .traffic import ICMP, TCP, UDP, ConnectionSet
 INGRESS = "ingress"
 EGRESS = "egress"
 OPPOSITE = {INGRESS: EGRESS, EGRESS: INGRESS}
-# Linux, Windows and the BSDs all choose their clients' ports from a range that has the first. A stateless rule tells
-# answers from requests by the second.
+# Linux, Windows and the BSDs all choose their clients' ports from a range that has this port.
 CLIENT_PORT = 50000
+# A stateless rule tells answers from requests by this range.
 CLIENT_PORTS = (32768, 65535)
 # This number is reserved for experiments.
 _OTHER_PROTOCOL = 253
@@ -95,4 +95,6 @@ def _matched(rules: Iterable[Rule], client_port: int, with_groups: bool) -> Conn
 
 def _number(protocol: str) -> int:
     """Return a protocol's number. Clouds also store names such as `ipv6-icmp` and `esp`, which need no exact one."""
-    return int(protocol) if protocol.isdecimal() else ICMP if "icmp" in protocol else _OTHER_PROTOCOL
+    if protocol.isdecimal():
+        return int(protocol)
+    return ICMP if "icmp" in protocol else _OTHER_PROTOCOL

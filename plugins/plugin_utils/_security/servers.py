@@ -40,9 +40,12 @@ def refused_by_other(
     if link.is_routed:
         is_declared = not link.vips or view.declares_routing(link.group)
         yield from (each._replace(is_declared=is_declared) for each in _missing_pairs(wide, narrow))
-    for direction in (INGRESS, EGRESS)[: 1 + link.is_routed] if set(wide.sets) != set(narrow.sets) else ():
-        (lost, doubtful) = _difference(wide, narrow, direction)
-        (certain, possible, declared) = clients(direction)
+    if set(wide.sets) == set(narrow.sets):
+        return
+    directions = (INGRESS, EGRESS) if link.is_routed else (INGRESS,)
+    for direction in directions:
+        lost, doubtful = _difference(wide, narrow, direction)
+        certain, possible, declared = clients(direction)
         if sources := _admitting(wide, narrow, direction, lost & certain):
             remedy = _remedy(view, link, narrow, sources, declared)
             yield RuleFinding(_refusal(wide, narrow, "refuses", sources), remedy, is_declared=declared is not None)
@@ -119,7 +122,9 @@ def _within(rule: Rule, declared: ConnectionSet) -> Iterator[Rule]:
 
 def closed_ports(view: SecurityView, link: Link, node: str) -> Iterator[RuleFinding]:
     """Yield each VIP with `ports` that a node's interface is certain to refuse to some of their clients."""
-    for vip in link.vips if node in link.interfaces else ():
+    if node not in link.interfaces:
+        return
+    for vip in link.vips:
         interface = link.interfaces[node]
         passing = admitted(interface.sets, INGRESS).possibly
         if closed := [rule for rule in rules_for_ports(vip) if requests_of(rule) - passing]:

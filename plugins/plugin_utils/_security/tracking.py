@@ -57,7 +57,7 @@ def needs_tracking(router: Router, local: ConnectionSet) -> Iterator[RuleFinding
     if lost:
         # Include the other interfaces on their way, for which it is not known.
         ports = matched_by(each.rule for each in lost).for_any_address()
-        steps = dict[tuple[Link, RuleSet | None], list[Rule]]()
+        steps: dict[tuple[Link, RuleSet | None], list[Rule]] = {}
         for each in (each for each in found if requests_of(each.rule) & ports):
             steps.setdefault((each.link, each.source), []).append(each.rule._replace(is_stateless=True))
         remedy = "\n".join(advice(view, link, router.node, rules, source) for (link, source), rules in steps.items())
@@ -96,7 +96,9 @@ def _tracked(router: Router, link: Link, way: str, ignored: ConnectionSet) -> It
             (network & far & ports) - ignored - ((each & far).for_any_address() if is_vague else each)
             for each in (saved, answered)
         )
-        for protocol in (TCP, UDP) if unsaved else ():
+        if not unsaved:
+            continue
+        for protocol in (TCP, UDP):
             for span in port_ranges(ports, protocol):
                 if (traffic := ConnectionSet.of(protocol, ports=span)) & unsaved:
                     rule = Rule(way, str(protocol), peer, span)

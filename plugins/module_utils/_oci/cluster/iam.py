@@ -132,7 +132,8 @@ def _policy(snapshot: TenancySnapshot, compartment_id: str, name: str, found: Ia
         return iam_object.plan(snapshot.policies(compartment_id), request, found)
 
     # The nodes need their old permissions until they have switched to the new configuration.
-    old = [text for text in (found.statements if found else ()) if group_id in text]
+    current = found.statements if found else ()
+    old = [text for text in current if group_id in text]
     kept = [text for text in old if not any(same_statements([text], [new]) for new in texts)]
     todo = with_statements([*texts, *kept])
     if kept:

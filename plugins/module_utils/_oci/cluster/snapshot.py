@@ -193,8 +193,9 @@ class TenancySnapshot:
             absent = PrivateIpRequest(address, vnic_ids, "absent", None, {}, "The VIP", subnet_id=subnet_id)
             return replace(absent, cluster=self.cluster.name, stays=self.cluster.is_guest)
 
-        for found in unlisted(self.cluster.name, (), self.private_ips.values()) if self.cluster.is_removed else ():
-            yield request(found.subnet_id, found.address)
+        if self.cluster.is_removed:
+            for found in unlisted(self.cluster.name, (), self.private_ips.values()):
+                yield request(found.subnet_id, found.address)
         for vip in self.cluster.vips:
             yield replace(
                 request(*self.locate(vip)),

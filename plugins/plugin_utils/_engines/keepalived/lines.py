@@ -110,7 +110,9 @@ def keepalived_own_lines(configurations: Mapping[str, str], template: str) -> li
     found: list[str] = []
     for node, text in configurations.items():
         unknown: tuple[str, ...] | None = None
-        for line in _lines(text) if MARK in text.splitlines() else ():
+        if MARK not in text.splitlines():
+            continue
+        for line in _lines(text):
             if unknown and line[: len(unknown)] == unknown:
                 # Skip lines of a block that is already in the result.
                 continue

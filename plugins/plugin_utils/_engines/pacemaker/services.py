@@ -85,7 +85,9 @@ def failure_timeout(services: Sequence[Mapping[str, Any]], timeouts: Mapping[str
 
 def check_properties(properties: Mapping[str, object], disks: Sequence[str]) -> None:
     """Raise RefusalError if `pacemaker_properties` would let two nodes mount the disk of one of these services."""
-    for name, value in properties.items() if disks else ():
+    if not disks:
+        return
+    for name, value in properties.items():
         if str(value).lower() in _UNSAFE_FOR_DISKS.get(name, ()):
             raise RefusalError(
                 f"pacemaker_properties has {name}: {format_value(value)}: expected no such property beside the disk "
