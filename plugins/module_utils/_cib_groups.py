@@ -187,17 +187,24 @@ def _ungroup(resources: ET.Element, group: ET.Element, names: Set[str]) -> None:
 def remove_references(configuration: ET.Element, name: str) -> None:
     """Remove the references to a deleted resource or group from constraints, resource sets and tags."""
     for section, part in (("constraints", "resource_ref"), ("tags", "obj_ref")):
-        for parent in list(configuration.iterfind(section)):
-            for holder in list(parent.iter()):
-                for reference in holder.findall(part):
-                    if reference.get("id") == name:
-                        holder.remove(reference)
+        for parent in configuration.findall(section):
+            _remove_descendants(parent, part, name)
             _remove_empty(parent, part)
     constraints = configuration.find("constraints")
-    if constraints is not None:
-        for constraint in list(constraints):
-            if name in (constraint.get(key) for key in ("rsc", "with-rsc", "first", "then")):
-                constraints.remove(constraint)
+    if constraints is None:
+        return
+    for constraint in list(constraints):
+        named = [constraint.get(key) for key in ("rsc", "with-rsc", "first", "then")]
+        if name in named:
+            constraints.remove(constraint)
+
+
+def _remove_descendants(root: ET.Element, tag: str, element_id: str) -> None:
+    """Remove the elements with this tag and id, at any depth."""
+    for parent in list(root.iter()):
+        for child in parent.findall(tag):
+            if child.get("id") == element_id:
+                parent.remove(child)
 
 
 def _remove_empty(section: ET.Element, part: str) -> None:

@@ -40,15 +40,12 @@ def gather(host: Host, run: Run = run_program, has_ports: bool = False) -> Dict[
         for family, option in _OPTIONS
     }
     found = []
-    for link in (link for link in links if link.get("link_type") == "ether"):
-        ipv4 = _subnet_addresses(link, "inet")
-        ipv6 = _subnet_addresses(link, "inet6")
-        if has_ports:
-            found += [_interface_fact(link, ipv4[:1] + ipv6[:1], gateways, host)] if ipv4 else []
-        else:
-            ipv4, networks = (ipv4, []) if ipv4 else _host_route_address(link, host, run)
-            routed = {"routed_networks": networks} if networks else {}
-            found += [{**_interface_fact(link, ipv4 + ipv6, gateways, host), **routed}] if ipv4 or ipv6 else []
+    for link in links:
+        if link.get("link_type") != "ether":
+            continue
+        fact = _openstack_port_fact(link, gateways, host) if has_ports else _plain_link_fact(link, gateways, host, run)
+        if fact:
+            found.append(fact)
     for port in found:
         if _answers_for_others(port["interface"], links, host):
             port["answers_for_others"] = True
@@ -106,6 +103,32 @@ def _gateways(routes: Sequence[Mapping[str, Any]]) -> Dict[str, str]:
         if "gateway" in route and "dev" in route:
             found.setdefault(route["dev"], route["gateway"])
     return found
+
+
+def _openstack_port_fact(
+    link: Mapping[str, Any], gateways: Mapping[str, Mapping[str, str]], host: Host
+) -> Optional[Dict[str, Any]]:
+    """Return the entry of `vnics` for a port, with one address of each IP version. None without an IPv4 address."""
+    ipv4 = _subnet_addresses(link, "inet")
+    ipv6 = _subnet_addresses(link, "inet6")
+    return _interface_fact(link, ipv4[:1] + ipv6[:1], gateways, host) if ipv4 else None
+
+
+def _plain_link_fact(
+    link: Mapping[str, Any], gateways: Mapping[str, Mapping[str, str]], host: Host, run: Run
+) -> Optional[Dict[str, Any]]:
+    """Return the entry of `vnics` for an interface outside of a cloud, which may have only a /32. None without any."""
+    ipv4 = _subnet_addresses(link, "inet")
+    ipv6 = _subnet_addresses(link, "inet6")
+    routed_networks: Sequence[str] = ()
+    if not ipv4:
+        ipv4, routed_networks = _host_route_address(link, host, run)
+    if not ipv4 and not ipv6:
+        return None
+    fact = _interface_fact(link, ipv4 + ipv6, gateways, host)
+    if routed_networks:
+        fact["routed_networks"] = routed_networks
+    return fact
 
 
 def _interface_fact(

@@ -164,23 +164,42 @@ def _key(variable: str) -> str:
 
 
 def _text(variable: str, text: str) -> str:
+    """Mask a string. In a setting that often holds secrets, show only what is known to be harmless."""
     setting = _setting(variable)
-    key = _key(variable)
     if not setting:
-        assigned = re.search(rf"({SECRET_NAME.pattern})\w*['\"]?\s*[=:]", text, re.I)
-        text = text[: assigned.end()] + HIDDEN if assigned else text
-        return _url(text, with_path=False) if _URL.search(text) else text
+        return _ordinary_text(text)
     if _URL.match(text):
         # The path of a web hook is its password.
         return _url(text, with_path=setting != "notify")
-    first, *arguments = text.split() or [""]
-    if (key == "command" and not re.search(r"\.command\[[1-9]", variable)) or text.startswith("/"):
-        return first + (f" {HIDDEN}" if arguments else "") if _PROGRAM.fullmatch(first) else HIDDEN
+    key = _key(variable)
+    is_command = key == "command" and not re.search(r"\.command\[[1-9]", variable)
+    if is_command or text.startswith("/"):
+        return _program_only(text)
+    return text if _is_harmless(setting, key, text) else HIDDEN
+
+
+def _ordinary_text(text: str) -> str:
+    """Mask everything after an assignment such as `password=`, and the private parts of a URL."""
+    assigned = re.search(rf"({SECRET_NAME.pattern})\w*['\"]?\s*[=:]", text, re.I)
+    if assigned:
+        text = text[: assigned.end()] + HIDDEN
+    return _url(text, with_path=False) if _URL.search(text) else text
+
+
+def _program_only(command: str) -> str:
+    """Mask a command's arguments, or all of it if it does not start with the name of a program."""
+    program, *arguments = command.split() or [""]
+    if not _PROGRAM.fullmatch(program):
+        return HIDDEN
+    return f"{program} {HIDDEN}" if arguments else program
+
+
+def _is_harmless(setting: str, key: str, text: str) -> bool:
     if setting == "notify":
-        harmless = bool(_OCID.fullmatch(text) or (key in ("on", "True") and _WORD.fullmatch(text)))
-    else:
-        harmless = key in _PLAIN_KEYS and not re.search(r"[@?=]|\s[/-]", text)
-    return text if harmless else HIDDEN
+        # YAML reads the key `on` as True.
+        is_event = key in ("on", "True") and _WORD.fullmatch(text)
+        return bool(is_event or _OCID.fullmatch(text))
+    return key in _PLAIN_KEYS and not re.search(r"[@?=]|\s[/-]", text)
 
 
 def _url(text: str, with_path: bool) -> str:

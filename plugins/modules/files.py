@@ -261,35 +261,62 @@ def _apply(module: AnsibleModule) -> Tuple[List[Path], List[Dict[str, str]]]:
     }
     record = Record(module.check_mode) if module.params["record"] else None
     readers = {Path(entry["path"]): entry["reader"] for entry in module.params["files"]}
-    written = [path for path, file in wanted.items() if current(path) != file or lacks_group_of(readers[path], path)]
-    stale = {
-        path: Path(top) for top in module.params["exact"] for path in unexpected_files(Path(top), {*wanted, *programs})
-    }
-    absent = [p for p in map(Path, module.params["absent"]) if os.path.lexists(p) and (not record or record.owns(p))]
     hidden = {Path(entry["path"]): entry["hidden_keys"] for entry in module.params["files"]}
-    diff = [_file_diff(p, current(p), wanted.get(p), hidden.get(p)) for p in (*written, *stale, *absent)]
-    built = []
+    written = [path for path, file in wanted.items() if current(path) != file or lacks_group_of(readers[path], path)]
+    stale = _stale_files(module.params["exact"], {*wanted, *programs})
+    absent = _removable(module.params["absent"], record)
+    diff = [_file_diff(path, current(path), wanted.get(path), hidden.get(path)) for path in (*written, *stale, *absent)]
+    built = _outdated_programs(programs)
+    diff += built.values()
+    changed = [*built, *written, *stale, *absent]
+    if module.check_mode:
+        return changed, diff
+
+    os.umask(_UMASK)
+    data = {path: pack(path, programs[path]) for path in built}
+    data.update({path: file.text.encode() for path, file in wanted.items()})
+    if record:
+        _add_to_record(record, module.params["record"], module.params["exact"], data)
+    for path in (*built, *written):
+        mode = wanted[path].mode if path in wanted else _PROGRAM_MODE
+        write(path, data[path], mode, group_of(readers.get(path)))
+    for path, top in stale.items():
+        remove(path, top)
+    _remove_absent(absent, record)
+    return changed, diff
+
+
+def _stale_files(trees: Iterable[str], expected: Set[Path]) -> Dict[Path, Path]:
+    """Return each file below the trees that is not expected, with the top of its tree."""
+    return {path: top for top in map(Path, trees) for path in unexpected_files(top, expected)}
+
+
+def _removable(names: Iterable[str], record: Optional[Record]) -> List[Path]:
+    """Return the paths that exist. With a record, only those that cloudvip has written."""
+    existing = [path for path in map(Path, names) if os.path.lexists(path)]
+    return [path for path in existing if not record or record.owns(path)]
+
+
+def _outdated_programs(programs: Dict[Path, Program]) -> Dict[Path, Dict[str, str]]:
+    """Return the diff of each program whose archive is missing or has other contents."""
+    found = {}
     for path, program in programs.items():
         old = packed(path)
         new = program.parts()
         if old != new:
-            diff.append(_diff(str(path), _program_summary(old), _program_summary(new)))
-            built.append(path)
-    if not module.check_mode:
-        os.umask(_UMASK)
-        data = {path: pack(path, programs[path]) for path in built}
-        data.update({path: file.text.encode() for path, file in wanted.items()})
-        if record:
-            _add_to_record(record, module.params["record"], module.params["exact"], data)
-        for path in (*built, *written):
-            write(path, data[path], wanted[path].mode if path in wanted else _PROGRAM_MODE, group_of(readers.get(path)))
-        for path, top in stale.items():
-            remove(path, top)
-        for path in absent:
-            (record.restore if record else Path.unlink)(path)
-        if record:
-            record.save()
-    return [*built, *written, *stale, *absent], diff
+            found[path] = _diff(str(path), _program_summary(old), _program_summary(new))
+    return found
+
+
+def _remove_absent(paths: Iterable[Path], record: Optional[Record]) -> None:
+    """Delete the files. With a record, put back the originals that they have replaced, and save the record."""
+    if not record:
+        for path in paths:
+            path.unlink()
+        return
+    for path in paths:
+        record.restore(path)
+    record.save()
 
 
 def main() -> None:

@@ -323,7 +323,7 @@ import re
 import tempfile
 import time
 from functools import partial
-from typing import Any, Callable, Dict, List, Optional, Tuple
+from typing import Any, Callable, Dict, List, NamedTuple, Optional, Sequence, Tuple
 from xml.etree.ElementTree import Element
 
 from ansible.module_utils.basic import AnsibleModule
@@ -589,94 +589,174 @@ def write(module: AnsibleModule, name: str, text: str) -> str:
     return path
 
 
+class Remnants(NamedTuple):
+    """What earlier runs and departed nodes have left in the cluster, and a patch of the configuration does not remove.
+
+    :param former_nodes: the nodes that have left the cluster
+    :param in_maintenance: the nodes whose transient maintenance is to end
+    :param stop_mode: the id of the property with which the role has stopped the cluster, or ""
+    :param failed_probes: each node and resource whose probe has failed for lack of the agent
+    """
+
+    former_nodes: List[str]
+    in_maintenance: List[str]
+    stop_mode: str
+    failed_probes: Sequence[Tuple[str, str]]
+
+    def describe(self) -> str:
+        """Return the lines for the module's diff. Empty if there is nothing to remove."""
+        lines = [f"node {node}\n" for node in self.former_nodes]
+        lines += [f"node {node} maintenance=true\n" for node in self.in_maintenance]
+        if self.stop_mode:
+            lines.append("property maintenance-mode=true\n")
+        lines += [f"node {node} lacks the agent of {resource}\n" for node, resource in self.failed_probes]
+        return "".join(lines)
+
+    def remove(self, cluster: PacemakerClient, timeout: float) -> None:
+        """Remove the remnants, and wait until the CIB no longer has the former nodes and the maintenance."""
+        for node in self.former_nodes:
+            cluster.remove_node(node)
+        for node in self.in_maintenance:
+            cluster.end_maintenance(node)
+        if self.stop_mode:
+            cluster.end_stop_mode(self.stop_mode)
+        for node, resource in self.failed_probes:
+            cluster.run("crm_resource", "--refresh", f"--resource={resource}", f"--node={node}")
+        wait_until_good(
+            cluster.configuration, lambda text: left_over(text, self.former_nodes, self.in_maintenance), timeout
+        )
+
+
+class CibChange:
+    """The step from the current CIB to the wanted one, each also in a temporary file for Pacemaker's tools."""
+
+    def __init__(self, module: AnsibleModule, cluster: PacemakerClient, before: Element, after: Element) -> None:
+        self._module = module
+        self._cluster = cluster
+        self._before = before
+        self._after = after
+        self._removed = _cib.ids(before) - _cib.ids(after)
+        # Serialise the old CIB too: before Python 3.8, ElementTree sorts attributes, and a patch against the original
+        # text would contain the whole status section.
+        self._old_file = write(module, "old.xml", _cib.serialise(before))
+        self._new_file = write(module, "new.xml", _cib.serialise(after))
+
+    def verify(self) -> None:
+        """Raise CibError if the new CIB is invalid, or would harm a protected resource."""
+        warnings = self._cluster.verify(self._old_file, self._new_file)
+        if warnings:
+            self._module.warn(f"crm_verify: {'; '.join(warnings)}")
+        simulate_change(self._module.params, self._cluster, self._old_file, self._new_file)
+        simulate_opt_in(self._module, self._cluster, self._before, self._after)
+
+    def interruptions(self) -> List[str]:
+        """Return the actions by which Pacemaker would interrupt running resources that stay."""
+        known = _cib.ids(self._before)
+        adopted = {name: node for name, node in self._module.params["running"].items() if name not in known}
+        probed = write(self._module, "probed.xml", _cib.serialise(_cib_simulation.as_if_running(self._after, adopted)))
+        return _cib_groups.interrupted(self._cluster.simulate(probed), self._removed)
+
+    def apply(self, request: _cib.CibRequest) -> str:
+        """Patch the live CIB, wait until the cluster has settled, and return the patch."""
+        prefix = request.extras.prefix
+        restart_seconds = max(_cib_groups.restart_seconds(cib, prefix) for cib in (self._before, self._after))
+        timeout = self._module.params["wait_timeout"] + restart_seconds
+        current_file = self._stop_leaving(prefix, timeout)
+        patch = self._cluster.difference(current_file, self._new_file)
+        self._cluster.patch(patch)
+        self._cluster.settle(timeout)
+        kept = _cib.parse(self._cluster.configuration())
+        if _cib.serialise(_cib.apply(kept, request)) != _cib.serialise(kept):
+            raise _cib.CibError("the cluster took the patch, but its configuration is not the wanted one")
+        return patch
+
+    def _stop_leaving(self, prefix: str, timeout: int) -> str:
+        """Stop the resources with the prefix that the change deletes. Return the file with the resulting CIB.
+
+        Pacemaker would stop a deleted resource with the default timeout of 20 s, and fence a slower node.
+        """
+        leaving = {name for name in self._removed if prefix and name.startswith(prefix)}
+        if not leaving:
+            return self._old_file
+        banned = _cib_groups.with_stopped(self._before, leaving, prefix)
+        stopped_file = write(self._module, "stopped.xml", _cib.serialise(banned))
+        ban = self._cluster.difference(self._old_file, stopped_file)
+        # An interrupted run may have written the ban already, and cibadmin rejects an empty patch.
+        if ban:
+            self._cluster.patch(ban)
+        self._cluster.settle(timeout)
+        return stopped_file
+
+
+def await_members(params: Dict[str, Any], cluster: PacemakerClient) -> List[str]:
+    """Wait until all nodes are members. Return what is still awaited once `patience` has run out.
+
+    :raises NotReadyError: without `patience`, after `wait_timeout`
+    """
+    patience = params["patience"]
+    timeout = params["wait_timeout"] if patience is None else patience
+    try:
+        wait_until_good(cluster.status, lambda status: _cib.membership_problems(status, params["nodes"]), timeout)
+    except NotReadyError as missing:
+        if patience is None:
+            raise
+        return missing.problems
+    return []
+
+
+def await_resources(module: AnsibleModule, cluster: PacemakerClient, request: _cib.CibRequest) -> None:
+    """Wait until the resources are as requested, and warn of maintenance. Raises NotReadyError."""
+    timeout = module.params["wait_timeout"]
+    status = wait_until_good(cluster.status, lambda status: _cib.resource_problems(status, request), timeout)
+    for warning in _cib.maintenance_warnings(status, request):
+        module.warn(warning)
+
+
 def run(module: AnsibleModule, cluster: PacemakerClient) -> Dict[str, Any]:
     """Compute the new CIB, verify it, and apply it unless in check mode. Return the module's result."""
     params = module.params
+    applies = not module.check_mode
     request = _cib.CibRequest.from_params(params)
-    if not module.check_mode:
-        timeout = params["wait_timeout"] if params["patience"] is None else params["patience"]
-        try:
-            wait_until_good(cluster.status, lambda status: _cib.membership_problems(status, params["nodes"]), timeout)
-        except NotReadyError as missing:
-            if params["patience"] is None:
-                raise
-            return {"changed": False, "awaited": missing.problems, "msg": "; ".join(missing.problems)}
+    awaited = await_members(params, cluster) if applies else []
+    if awaited:
+        return {"changed": False, "awaited": awaited, "msg": "; ".join(awaited)}
+
     text = current_text(module, cluster)
     before = _cib.parse(text or _cib.EMPTY)
     has_adoption_entries = _cib.remove_adoption_entries(before)
     stop_mode = _cib.end_stop_mode(before) if params["end_maintenance"] else ""
     after = _cib.apply(before, request)
-    changed = _cib.serialise(before) != _cib.serialise(after)
-    in_maintenance = _cib.in_maintenance(before, params["nodes"]) if params["end_maintenance"] else []
-    former_nodes = _cib.former_nodes(before, params["nodes"]) if params["purge_nodes"] else []
-    refuse_unfenced(cluster, former_nodes, params["nodes"])
-    shown = [f"node {node}\n" for node in former_nodes] + [f"node {node} maintenance=true\n" for node in in_maintenance]
-    shown += ["property maintenance-mode=true\n"] if stop_mode else []
-    unprobed = _cib.failed_probes(before)
-    shown += [f"node {node} lacks the agent of {resource}\n" for node, resource in unprobed]
+    differs = _cib.serialise(before) != _cib.serialise(after)
+    remnants = Remnants(
+        former_nodes=_cib.former_nodes(before, params["nodes"]) if params["purge_nodes"] else [],
+        in_maintenance=_cib.in_maintenance(before, params["nodes"]) if params["end_maintenance"] else [],
+        stop_mode=stop_mode,
+        failed_probes=_cib.failed_probes(before),
+    )
+    refuse_unfenced(cluster, remnants.former_nodes, params["nodes"])
+    remnant_lines = remnants.describe()
     result: Dict[str, Any] = {
-        "changed": changed or bool(shown),
+        "changed": differs or bool(remnant_lines),
         "awaited": [],
-        "departed": former_nodes,
+        "departed": remnants.former_nodes,
         "interrupted": [],
-        "diff": {"before": "".join(shown) + _cib.describe(before, request), "after": _cib.describe(after, request)},
+        "diff": {"before": remnant_lines + _cib.describe(before, request), "after": _cib.describe(after, request)},
     }
-    if shown and not module.check_mode:
-        for node in former_nodes:
-            cluster.remove_node(node)
-        for node in in_maintenance:
-            cluster.end_maintenance(node)
-        if stop_mode:
-            cluster.end_stop_mode(stop_mode)
-        for node, resource in unprobed:
-            cluster.run("crm_resource", "--refresh", f"--resource={resource}", f"--node={node}")
-        wait_until_good(
-            cluster.configuration, lambda text: left_over(text, former_nodes, in_maintenance), params["wait_timeout"]
-        )
-    if changed and text:
-        # Serialise the old CIB too: before Python 3.8, ElementTree sorts attributes, and a patch against the original
-        # text would contain the whole status section.
-        old = write(module, "old.xml", _cib.serialise(before))
-        new = write(module, "new.xml", _cib.serialise(after))
-        warnings = cluster.verify(old, new)
-        if warnings:
-            module.warn(f"crm_verify: {'; '.join(warnings)}")
-        simulate_change(params, cluster, old, new)
-        simulate_opt_in(module, cluster, before, after)
-        removed = _cib.ids(before) - _cib.ids(after)
-        adopted = {name: node for name, node in params["running"].items() if name not in _cib.ids(before)}
-        probed = write(module, "probed.xml", _cib.serialise(_cib_simulation.as_if_running(after, adopted)))
-        result["interrupted"] = _cib_groups.interrupted(cluster.simulate(probed), removed)
+
+    if remnant_lines and applies:
+        remnants.remove(cluster, params["wait_timeout"])
+    if differs and text:
+        change = CibChange(module, cluster, before, after)
+        change.verify()
+        result["interrupted"] = change.interruptions()
         if result["interrupted"]:
             module.warn(f"this change interrupts running resources: {'; '.join(result['interrupted'])}")
-        if not module.check_mode:
+        if applies:
             if has_adoption_entries:
                 cluster.run("cibadmin", "--delete-all", "--force", f"--xpath={_cib.ADOPTION_ENTRIES}")
-            prefix = request.extras.prefix
-            timeout = params["wait_timeout"] + max(_cib_groups.restart_seconds(cib, prefix) for cib in (before, after))
-            leaving = {name for name in removed if prefix and name.startswith(prefix)}
-            if leaving:
-                # Pacemaker would stop a deleted resource with the default timeout of 20 s, and fence a slower node.
-                banned = _cib_groups.with_stopped(before, leaving, prefix)
-                stopped = write(module, "stopped.xml", _cib.serialise(banned))
-                ban = cluster.difference(old, stopped)
-                # An interrupted run may have written the ban already, and cibadmin rejects an empty patch.
-                if ban:
-                    cluster.patch(ban)
-                cluster.settle(timeout)
-                old = stopped
-            result["patch"] = cluster.difference(old, new)
-            cluster.patch(result["patch"])
-            cluster.settle(timeout)
-            kept = _cib.parse(cluster.configuration())
-            if _cib.serialise(_cib.apply(kept, request)) != _cib.serialise(kept):
-                raise _cib.CibError("the cluster took the patch, but its configuration is not the wanted one")
-    if not module.check_mode:
-        status = wait_until_good(
-            cluster.status, lambda status: _cib.resource_problems(status, request), params["wait_timeout"]
-        )
-        for warning in _cib.maintenance_warnings(status, request):
-            module.warn(warning)
+            result["patch"] = change.apply(request)
+    if applies:
+        await_resources(module, cluster, request)
     return result
 
 

@@ -140,28 +140,41 @@ def remove(plan: AwsPlan, request: AwsVipsRequest, vpc: Vpc) -> None:
     staying = {vip.address: vip for vip in request.present}
     for address in dict.fromkeys([*found, *(vip.address for vip in request.vips)]):
         own = found.get(address)
-        owner = vpc.owner(address)
-        origin, carriers = own or AddressMark("", [])
+        carriers = own.carriers if own else []
         if address in staying:
             carriers = [key for key in carriers if key in vpc.interfaces and key not in staying[address].interfaces]
-        elif not request.may_remove(address):
+        elif request.may_remove(address):
+            _plan_release(plan, request, vpc, address, own)
+        else:
             continue
-        elif owner:
-            is_displaced = origin != owner and origin in vpc.interfaces and request.owns(origin) and not request.stays
-            plan_removal(
-                plan,
-                request.cluster,
-                f"the address {address}",
-                own and Mark(request.cluster, not origin),
-                delete=[removal(plan, address, owner)],
-                restore=[assignment(plan, address, origin, True)._replace(before=owner)] if is_displaced else [],
-                used_by="" if request.owns(owner) and not vpc.is_primary(address) else owner,
-            )
         for key in carriers:
-            if key in vpc.reservations and CLUSTER_TAG in vpc.tags(key):
-                subject = f"the reservation of {address}"
-                action = "ec2:DeleteSubnetCidrReservation"
-                subnet = vpc.reservations[key]["SubnetId"]
-                plan.leftovers.append(plan.delete_step(subject, subnet, action, SubnetCidrReservationId=key))
-            else:
-                plan.leftovers += plan.untag_steps(key, vpc.tags(key), [ADDRESS_TAG + address])
+            _plan_unmarking(plan, vpc, address, key)
+
+
+def _plan_release(plan: AwsPlan, request: AwsVipsRequest, vpc: Vpc, address: str, own: AddressMark | None) -> None:
+    """Plan to unassign an address, or to return it to the interface that had it before the cluster."""
+    owner = vpc.owner(address)
+    if not owner:
+        return
+    origin = own.origin if own else ""
+    is_displaced = origin != owner and origin in vpc.interfaces and request.owns(origin) and not request.stays
+    plan_removal(
+        plan,
+        request.cluster,
+        f"the address {address}",
+        own and Mark(request.cluster, not origin),
+        delete=[removal(plan, address, owner)],
+        restore=[assignment(plan, address, origin, True)._replace(before=owner)] if is_displaced else [],
+        used_by="" if request.owns(owner) and not vpc.is_primary(address) else owner,
+    )
+
+
+def _plan_unmarking(plan: AwsPlan, vpc: Vpc, address: str, carrier: str) -> None:
+    """Plan to delete the cluster's own reservation of an address, or the address's tag from another object."""
+    if carrier in vpc.reservations and CLUSTER_TAG in vpc.tags(carrier):
+        subject = f"the reservation of {address}"
+        action = "ec2:DeleteSubnetCidrReservation"
+        subnet = vpc.reservations[carrier]["SubnetId"]
+        plan.leftovers.append(plan.delete_step(subject, subnet, action, SubnetCidrReservationId=carrier))
+    else:
+        plan.leftovers += plan.untag_steps(carrier, vpc.tags(carrier), [ADDRESS_TAG + address])

@@ -62,13 +62,19 @@ def _rules_of(group: ApiResponse) -> Iterator[SecurityRule]:
         for rule in group[side]:
             protocol = numbers.get(rule["IpProtocol"], rule["IpProtocol"])
             ports = (rule["FromPort"], rule["ToPort"]) if protocol in _ALL_PORTS else None
-            # EC2 may omit an empty peer list, but every rule has a peer. If all lists are missing, data was lost.
-            if not any(map(rule.get, _PEERS)):
-                raise rule.missing(*_PEERS)
-            for key, field in _PEERS.items():
-                for each in rule.get(key, ()):
-                    peer = SELF if each[field] == group["GroupId"] else each[field]
-                    yield _rule(direction, protocol, peer, ports, each.get("Description", ""))
+            for peer, description in _peers_of(rule, group):
+                yield _rule(direction, protocol, peer, ports, description)
+
+
+def _peers_of(rule: ApiResponse, group: ApiResponse) -> Iterator[tuple[str, str]]:
+    """Yield each peer of one of the group's rules with its description. EC2 merges rules that differ only in these."""
+    # EC2 may omit an empty peer list, but every rule has a peer. If all lists are missing, data was lost.
+    if not any(map(rule.get, _PEERS)):
+        raise rule.missing(*_PEERS)
+    for key, field in _PEERS.items():
+        for each in rule.get(key, ()):
+            peer = SELF if each[field] == group["GroupId"] else each[field]
+            yield peer, each.get("Description", "")
 
 
 def _names_an_object(rule: SecurityRule) -> bool:

@@ -170,12 +170,16 @@ def shown(rules: Iterable[SecurityRule], members: Iterable[str], key: str) -> di
 def _keep(
     plan: Plan, api: SecurityGroupApi, request: SecurityGroupRequest, found: SecurityGroupState | None, subject: str
 ) -> None:
+    """Plan to create or update a wanted group. Additions are steps, and removals are leftovers, which come last."""
     group = found or SecurityGroupState("", request.name, {}, ())
     wanted = list(dict.fromkeys(group.members if request.members is None else request.members))
     joining = [member for member in wanted if member not in group.members]
-    leaving = [member for member in (group.members if request.evicts else group.joined) if member not in wanted]
+    removable = group.members if request.evicts else group.joined
+    leaving = [member for member in removable if member not in wanted]
     is_made = not found or bool(group.mark and group.mark.is_made)
-    ours = {*group.joined, *(request.members or () if is_made else joining)}
+    # Of a group that the user has brought, only the members that the cluster adds are the cluster's.
+    added = (request.members or ()) if is_made else joining
+    ours = {*group.joined, *added}
     mark = _mark(request, is_made, ours)
     if not found:
         plan.steps.append(Step(subject, None, request.name, partial(api.create, request.name, mark)))
@@ -183,13 +187,9 @@ def _keep(
         plan.steps.append(_marking(api, group, mark, subject))
         if not is_made and not (group.mark and group.joined):
             plan.brought.append(f"{subject} ({group.id})")
-    if missing := [rule for rule in request.rules if rule not in group.rules.values()]:
-        add = partial(api.add_rules, group, missing) if found else None
-        plan.steps.append(Step(f"new rules of {subject}", None, [rule.shown() for rule in missing], add))
-    for member in joining:
-        plan.problems += filter(None, [api.obstacle(member, joins=1 + request.other_joins.get(member, 0))])
-        join = partial(api.join, group, member) if found else None
-        plan.steps.append(Step(f"{member} as a member of {subject}", None, "member", join))
+    missing = [rule for rule in request.rules if rule not in group.rules.values()]
+    _plan_new_rules(plan, api, found, missing, subject)
+    _plan_joining(plan, api, request, found, joining, subject)
     # Keying by rule drops duplicates, so only one of several equal rules is kept.
     kept = {rule: key for key, rule in group.rules.items() if rule in request.rules or not request.is_unwanted(rule)}
     plan.leftovers += _leaving(plan, api, group, leaving, subject)
@@ -204,6 +204,31 @@ def _keep(
         "joining": joining,
         "missing": missing,
     }
+
+
+def _plan_new_rules(
+    plan: Plan, api: SecurityGroupApi, found: SecurityGroupState | None, rules: list[SecurityRule], subject: str
+) -> None:
+    """Plan to add rules. While the group does not exist, the step is only shown."""
+    if rules:
+        add = partial(api.add_rules, found, rules) if found else None
+        plan.steps.append(Step(f"new rules of {subject}", None, [rule.shown() for rule in rules], add))
+
+
+def _plan_joining(
+    plan: Plan,
+    api: SecurityGroupApi,
+    request: SecurityGroupRequest,
+    found: SecurityGroupState | None,
+    members: Sequence[str],
+    subject: str,
+) -> None:
+    """Plan to add members, and report those that cannot join. While the group does not exist, steps are only shown."""
+    for member in members:
+        if obstacle := api.obstacle(member, joins=1 + request.other_joins.get(member, 0)):
+            plan.problems.append(obstacle)
+        join = partial(api.join, found, member) if found else None
+        plan.steps.append(Step(f"{member} as a member of {subject}", None, "member", join))
 
 
 def _plan_removal(

@@ -100,28 +100,40 @@ def parse(text: str, version: int, origin: str = "", unmarked: Container[Tuple[s
     :param unmarked: the chains and identities of rules that are cloudvip's although they have no comment
     """
     chains: Dict[ChainName, List[ListedRule]] = {}
-    hooks = {(_TABLES[version], name): (name.lower(), False) for name in ("INPUT", "FORWARD", "OUTPUT")}
-    inside = False
+    table = _TABLES[version]
+    hooks = {(table, name): (name.lower(), False) for name in ("INPUT", "FORWARD", "OUTPUT")}
+    is_in_filter_table = False
     lines = text.splitlines()
     for number, line in enumerate(lines):
-        found = inside and _APPEND.fullmatch(line)
         if line.startswith("*"):
-            inside = line.strip() == "*filter"
-        elif inside and line.strip() == "COMMIT":
+            is_in_filter_table = line.strip() == "*filter"
+            continue
+        if not is_in_filter_table:
+            continue
+        if line.strip() == "COMMIT":
             return FilterTable(Listing(chains, hooks), number)
-        elif inside and line.startswith(":") and line[1:].split():
+        declares_chain = line.startswith(":") and line[1:].split()
+        appended = _APPEND.fullmatch(line)
+        if declares_chain:
             name, *policy = line[1:].split()
-            chains.setdefault((_TABLES[version], name), [])
-            if (_TABLES[version], name) in hooks:
-                hooks[_TABLES[version], name] = (name.lower(), "DROP" in policy)
-        elif found:
-            name, words = found.groups()
-            is_own = lines[number - 1].endswith(OWN_TUPLE_END) or _is_marked(words)
-            own_id = identity(words) if is_own or (unmarked and (name, identity(words)) in unmarked) else ""
+            chains.setdefault((table, name), [])
+            if (table, name) in hooks:
+                hooks[table, name] = (name.lower(), "DROP" in policy)
+        elif appended:
+            name, words = appended.groups()
+            own_id = _own_identity(name, words, lines[number - 1], unmarked)
             where = f"{origin}:{number + 1}" if origin.startswith("/") else origin
             rule = ListedRule(f"{where}: -A {name} {words}", own_id, number, bool(_BARE_REFUSAL.fullmatch(words)))
-            chains.setdefault((_TABLES[version], name), []).append(rule)
+            chains.setdefault((table, name), []).append(rule)
     return FilterTable(Listing({}, {}), None)
+
+
+def _own_identity(chain: str, words: str, previous_line: str, unmarked: Container[Tuple[str, str]]) -> str:
+    """Return the identity of a rule if it is cloudvip's, and otherwise "". ufw has its mark in the line before."""
+    is_marked = previous_line.endswith(OWN_TUPLE_END) or _is_marked(words)
+    if is_marked or (unmarked and (chain, identity(words)) in unmarked):
+        return identity(words)
+    return ""
 
 
 def _is_marked(specification: str) -> bool:

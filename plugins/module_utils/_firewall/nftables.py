@@ -5,7 +5,7 @@
 import re
 import zlib
 from itertools import groupby
-from typing import Callable, Dict, List, Mapping, NamedTuple, Optional, Sequence, Tuple
+from typing import Callable, Dict, Iterator, List, Mapping, NamedTuple, Optional, Sequence, Tuple
 
 from . import placement
 from .openings import FORWARD, MARK, PEERS, PORTS, TO_PEERS, VRRP_NUMBER, version_of
@@ -62,37 +62,53 @@ class NftRuleset:
         return Listing(self.chains, {chain: hook for chain, hook in hooks.items() if not is_own_table(chain[0])})
 
     def parse(self, path: str, text: str, scope: Sequence[str] = (), above: Sequence[str] = ()) -> "NftRuleset":
-        """Add the definitions of a text, and return self. `scope` has the family, table and chain around it."""
+        """Add the definitions of a text, and return self.
+
+        :param scope: the family, table and chain around the text
+        :param above: the files that include this one, which it must not include in turn
+        """
         self.texts[path] = text
+        line = 1
+        counted_up_to = 0
+        for words, inner_scope, where in self._split(path, text, scope):
+            if words[0] == "include" and len(words) > 1:
+                self._include(words[1].strip("\"'"), where, inner_scope, (*above, path))
+                continue
+            line += text.count("\n", counted_up_to, where.start)
+            counted_up_to = where.start
+            handle = _HANDLE.match(text, where.end)
+            self._statement(words, inner_scope, where._replace(handle=handle.group(1)) if handle else where, line)
+        return self
+
+    def _split(self, path: str, text: str, scope: Sequence[str]) -> Iterator[Tuple[List[str], List[str], NftStatement]]:
+        """Yield the words, the scope and the place of each statement. Tables and chains are added as they open."""
         scopes = [list(scope)]
         words: List[str] = []
-        depth = start = end = line = counted = 0
+        # The open braces within a statement, such as those of a set. No statement ends between them.
+        depth = 0
+        start = end = 0
         for token in _TOKEN.finditer(text + "\n"):
             word = token.group()
-            if word[0] == "#" or word == "\\\n" or (depth and word == "\n"):
+            is_ignored = word[0] == "#" or word == "\\\n" or (depth and word == "\n")
+            if is_ignored:
                 continue
-            inner = self._block(words, scopes[-1]) if word == "{" and not depth else None
-            if inner:
-                scopes.append(inner)
+            opened_scope = self._block(words, scopes[-1]) if word == "{" and not depth else None
+            if opened_scope:
+                scopes.append(opened_scope)
                 words = []
-            elif depth or word not in ";\n}":
+                continue
+            ends_statement = not depth and word in ";\n}"
+            if not ends_statement:
                 depth += (word == "{") - (word == "}")
                 start = start if words else token.start()
                 end = token.end()
                 words.append(word)
-            else:
-                if words[:1] == ["include"] and words[1:]:
-                    self._include(words[1].strip("\"'"), NftStatement(path, start, end), scopes[-1], (*above, path))
-                elif words:
-                    line += text.count("\n", counted, start)
-                    counted = start
-                    handle = _HANDLE.match(text, end)
-                    where = NftStatement(path, start, end, handle.group(1) if handle else "")
-                    self._statement(words, scopes[-1], where, line + 1)
-                if word == "}" and len(scopes) > 1:
-                    scopes.pop()
-                words = []
-        return self
+                continue
+            if words:
+                yield words, scopes[-1], NftStatement(path, start, end)
+            if word == "}" and len(scopes) > 1:
+                scopes.pop()
+            words = []
 
     def _include(self, pattern: str, where: NftStatement, scope: Sequence[str], above: Sequence[str]) -> None:
         files = {name: text for name, text in self._read(pattern).items() if name not in above}
@@ -108,7 +124,8 @@ class NftRuleset:
         if (kind, len(names)) not in (("table", 2), ("chain", 3)):
             return None
         table = " ".join(names[:2])
-        self.tables += [table] * (table not in self.tables)
+        if table not in self.tables:
+            self.tables.append(table)
         if kind == "chain":
             self.chains.setdefault((table, names[2]), [])
         return names

@@ -277,23 +277,31 @@ def _holder(found: PrivateIpRecord, instances: Mapping[str, str]) -> str:
     return f"the instance {instance!r}, on VNIC {found.vnic_id}" if instance else f"VNIC {found.vnic_id}"
 
 
+def _use_by_others(
+    request: PrivateIpRequest, found: PrivateIpRecord, other: Mark | None, instances: Mapping[str, str]
+) -> str:
+    """Say what was expected of an address, and who uses it. `other` is the mark of another cluster."""
+    expected = "an address that nothing uses" if request.state == "present" else "a private IP of this cluster"
+    role = "the primary private IP" if found.is_primary else "a private IP"
+    where = f"{_holder(found, instances)} ({found.display_name!r}, {found.id})"
+    whose = f", and belongs to the cluster {other.cluster!r}" if other else ""
+    return f"expected {expected}; it is {role} of {where}{whose}"
+
+
 def _problem(
     request: PrivateIpRequest,
     found: PrivateIpRecord,
     references: Mapping[str, Sequence[Reference]],
     instances: Mapping[str, str],
 ) -> str | None:
+    """Return why the request cannot be applied to the private IP that has its address, or None."""
     subject = f"{request.label} = {request.address!r}"
     mark = mark_of(found.tags)
     other = mark if mark and request.cluster not in (None, mark.cluster) else None
     if is_used_by_others(request, found):
         if request.state == "absent" and request.cluster:
             return None
-        expected = "an address that nothing uses" if request.state == "present" else "a private IP of this cluster"
-        role = "the primary private IP" if found.is_primary else "a private IP"
-        where = f"{_holder(found, instances)} ({found.display_name!r}, {found.id})"
-        whose = f", and belongs to the cluster {other.cluster!r}" if other else ""
-        return f"{subject}: expected {expected}; it is {role} of {where}{whose}"
+        return f"{subject}: {_use_by_others(request, found, other, instances)}"
     if other:
         return (
             f"{subject}: expected an address of the cluster {request.cluster!r}; it belongs to the cluster "

@@ -135,25 +135,30 @@ class Removal:
             self.leftovers.append(f"{path}: it is not as cloudvip wrote it{saved}")
 
     def _state(self) -> None:
+        """Remove the recorded trees, the contents of directories, and the cluster's names in /etc/hosts."""
         if not self._engine_is_foreign:
             for name in self._of("trees"):
                 self._delete(Path(name))
         for name, entry in self._of("contents").items():
-            original = entry.get("original", "")
-            if self._engine_is_foreign:
-                self.leftovers += [f"{original}: what was in {name} before cloudvip"] if original else []
-            elif os.path.exists(original):
-                self.done.append(f"put back {name}")
-                if self._applies:
-                    disk.put_back(Path(original), Path(name))
-            elif not original:
-                for path in sorted(Path(name).glob("*")):
-                    self._delete(path)
+            self._restore_contents(name, entry.get("original", ""))
         for name in self._of("blocks"):
             self.done.append(f"delete the cluster's names from {name}")
             if self._applies:
                 # Write in place, because /etc/hosts is a bind mount in a container.
                 Path(name).write_bytes(marks.HOSTS_BLOCK.sub(b"", disk.content(Path(name))))
+
+    def _restore_contents(self, directory: str, original: str) -> None:
+        """Put back what a directory had before cloudvip. `original` is the backup, or "" if there was nothing."""
+        if self._engine_is_foreign:
+            if original:
+                self.leftovers.append(f"{original}: what was in {directory} before cloudvip")
+        elif not original:
+            for path in sorted(Path(directory).glob("*")):
+                self._delete(path)
+        elif os.path.exists(original):
+            self.done.append(f"put back {directory}")
+            if self._applies:
+                disk.put_back(Path(original), Path(directory))
 
     def _users(self) -> None:
         for name in filter(has_user, self._of("users")):

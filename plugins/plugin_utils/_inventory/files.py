@@ -120,6 +120,7 @@ def _unreadable(path: str, hosts: bool = False) -> Iterator[str]:
 
 
 def _yaml_errors(path: str, hosts: bool) -> Iterator[str]:
+    """Yield the mistakes in a YAML file of the inventory. `hosts` is whether the file lists hosts."""
     with open(path, encoding="utf-8", errors="replace") as file:
         text = file.read()
     # Ansible also reads a file in the INI format whose name ends in .yml.
@@ -129,21 +130,7 @@ def _yaml_errors(path: str, hosts: bool) -> Iterator[str]:
         # Only parse the structure: constructing the values would fail on Ansible's own tags, such as !vault.
         tree = yaml.compose(text, Loader=getattr(yaml, "CSafeLoader", yaml.SafeLoader))
     except yaml.MarkedYAMLError as error:
-        lines = text.splitlines()
-        # Look for tab indentation, because the parser may report its error only some lines further down.
-        tab = next((number for number, line in enumerate(lines) if line.strip() and "\t" in _indentation(line)), None)
-        if fence := _FENCE.search(text):
-            line = text.count("\n", 0, fence.start()) + 1
-            yield f"{path}, line {line}: expected YAML; delete the code fence, the lines that begin with ```"
-        elif tab is not None:
-            # Quote only the key, because the value may be a secret.
-            key = re.match(r"\s*([\w.-]+):(\s|$)", lines[tab])
-            yield f"{path}, line {tab + 1}: expected spaces; there is a tab{f' before {key[1]}' if key else ''}"
-        elif blamed := next(_no_break_errors(path, _failed_lines(text, error)), None):
-            yield blamed
-        else:
-            mark = error.problem_mark
-            yield f"{path}, line {mark.line + 1 if mark else 1}: expected YAML; {without_lines(str(error.problem))}"
+        yield _syntax_error(path, text, error)
         return
     # Valid YAML, too, can have a key and its value in one string: as the whole file, or as a host's only variable.
     prefixes = "" if isinstance(tree, yaml.ScalarNode) else ("cloudvip_", "ansible_")
@@ -152,8 +139,30 @@ def _yaml_errors(path: str, hosts: bool) -> Iterator[str]:
     for variable, entries in _pairs(tree):
         if str(variable.value).startswith("cloudvip_") and not isinstance(entries, yaml.ScalarNode):
             yield from (f"{path}: {problem}" for problem in length_problems(variable.value, len(entries.value)))
-    if not hosts:
-        return
+    if hosts:
+        yield from _host_name_errors(path, tree)
+
+
+def _syntax_error(path: str, text: str, error: yaml.MarkedYAMLError) -> str:
+    """Return the message for a file that YAML cannot parse, with the likely cause if it is a common one."""
+    if fence := _FENCE.search(text):
+        fence_line = text.count("\n", 0, fence.start()) + 1
+        return f"{path}, line {fence_line}: expected YAML; delete the code fence, the lines that begin with ```"
+    # Look for tab indentation, because the parser may report its error only some lines further down.
+    for number, line in enumerate(text.splitlines(), start=1):
+        if line.strip() and "\t" in _indentation(line):
+            # Quote only the key, because the value may be a secret.
+            key = re.match(r"\s*([\w.-]+):(\s|$)", line)
+            place = f" before {key[1]}" if key else ""
+            return f"{path}, line {number}: expected spaces; there is a tab{place}"
+    if no_break_error := next(_no_break_errors(path, _failed_lines(text, error)), None):
+        return no_break_error
+    error_line = error.problem_mark.line + 1 if error.problem_mark else 1
+    return f"{path}, line {error_line}: expected YAML; {without_lines(str(error.problem))}"
+
+
+def _host_name_errors(path: str, tree: yaml.Node | None) -> Iterator[str]:
+    """Yield an error for each host name that YAML reads as a number, a boolean or a date."""
     for name in _host_names(tree):
         if name.tag.rpartition(":")[2] in ("int", "float", "bool", "timestamp"):
             where = f"{path}, line {name.start_mark.line + 1}"

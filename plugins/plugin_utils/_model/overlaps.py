@@ -33,23 +33,36 @@ def check_overlaps(
 
     :param sides: the interface of each VIP, by the VIP's name
     """
+    # The addresses by which the networks are known beyond their own interface.
     known: list[_Range] = []
     by_side: dict[Hashable, list[_Range]] = {}
     for vip in vips:
         for network in vip.router_settings.networks:
-            own = [_Range(network.destination, network, "destination", sides[vip.name])]
-            own += [_Range(network.known_as, network, "mapped_to", sides[vip.name])] if network.is_mapped else []
+            side = sides[vip.name]
+            own = [_Range(network.destination, network, "destination", side)]
+            if network.is_mapped:
+                own.append(_Range(network.known_as, network, "mapped_to", side))
             known.append(own[-1])
-            by_side.setdefault(sides[vip.name], []).extend(own)
+            by_side.setdefault(side, []).extend(own)
     attached = [_Range(subnet) for subnet in dict.fromkeys(subnets)]
     for ranges in by_side.values():
-        for outer, inner in _nested([*attached, *ranges]):
-            if outer.network and inner.network:
-                way_out = _UNUSED if "mapped_to" in (inner.key, outer.key) else _OTHER_POD
-                _refuse(inner, f"{outer.addresses} of {outer.network.name}: {way_out}", problems)
-            elif outer.network or inner.network:
-                subnet, found = (inner, outer) if outer.network else (outer, inner)
-                _refuse(found, f"{subnet.addresses}, which the nodes reach without a router", problems)
+        _check_one_side([*attached, *ranges], problems)
+    _check_across_sides(known, problems)
+
+
+def _check_one_side(ranges: list[_Range], problems: Problems) -> None:
+    """Refuse the networks behind one interface that overlap each other, or a subnet of the nodes."""
+    for outer, inner in _nested(ranges):
+        if outer.network and inner.network:
+            way_out = _UNUSED if "mapped_to" in (inner.key, outer.key) else _OTHER_POD
+            _refuse(inner, f"{outer.addresses} of {outer.network.name}: {way_out}", problems)
+        elif outer.network or inner.network:
+            subnet, found = (inner, outer) if outer.network else (outer, inner)
+            _refuse(found, f"{subnet.addresses}, which the nodes reach without a router", problems)
+
+
+def _check_across_sides(known: list[_Range], problems: Problems) -> None:
+    """Refuse the networks behind different interfaces that are known by overlapping addresses."""
     for outer, inner in _nested(known):
         if outer.network and outer.side != inner.side:
             way_out = _UNUSED if "mapped_to" in (inner.key, outer.key) else _MAP

@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from ipaddress import IPv4Address, IPv4Interface, IPv6Interface, IPv6Network, ip_address, ip_interface, ip_network
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from .._base.problems import Problems
 from .._clouds import CLOUDS
@@ -126,6 +126,17 @@ def is_routed(vip: VipEntry, bindings: Mapping[str, Port]) -> bool:
     return any(port.network_of(vip.address) is None for port in bindings.values())
 
 
+class _PortMismatch(NamedTuple):
+    """Why a node has no port for a VIP.
+
+    :param key: the VIP's key to blame
+    :param expectation: the expected value, with {} for the names of the nodes
+    """
+
+    key: str
+    expectation: str
+
+
 def bind(
     vip: VipEntry, ports: Mapping[str, Sequence[Port]], predicted: bool, cloud: CloudRecord, problems: Problems
 ) -> dict[str, Port]:
@@ -139,59 +150,89 @@ def bind(
         return {}
     bindings: dict[str, Port] = {}
     # Report the same problem on several nodes only once.
-    nodes_of: dict[tuple[str, str], list[str]] = {}
+    nodes_of: dict[_PortMismatch, list[str]] = {}
     # A VIP counts as routed only if no node is in its subnet. If some are, the others are on the wrong link.
     may_be_outside = cloud.routes_addresses or not cloud.has_ports
     is_outside = may_be_outside and not any(port.network_of(vip.address) for own in ports.values() for port in own)
-    # The cloud finds an absent VIP by its address, whichever interfaces the nodes still have in its subnet.
-    is_deleted_by_address = vip.state == "absent"
     for node, own in ports.items():
-        candidates = [port for port in own if port.network_of(vip.address)]
-        if is_outside and vip.interface is None and cloud.routes_addresses:
-            bindings[node] = next((port for port in own if any(vip.address in each for each in port.routed)), own[0])
-            continue
-        if is_outside and vip.interface is not None:
-            named = [port for port in own if str(port.interface).lower() == vip.interface.lower()]
-            if named:
-                bindings[node] = named[0]
-            else:
-                expectation = f"an interface of {{}} that has an address: {' or '.join(str(p.interface) for p in own)}"
-                nodes_of.setdefault(("interface", expectation), []).append(node)
-            continue
-        if not candidates:
-            # An earlier removal may have stopped half-way, and a new node may lack a port that the others have.
-            if not (is_deleted_by_address or _may_lack_ports(vip, predicted)):
-                nodes_of.setdefault(("address", _subnets(own, vip.address.version)), []).append(node)
-            continue
-        names = " or ".join(str(port.interface) for port in candidates)
-        if vip.interface is not None:
-            candidates = [port for port in candidates if str(port.interface).lower() == vip.interface.lower()]
-            if not candidates:
-                expectation = f"{names}, the interface of {{}} in the subnet of {vip.address}"
-                nodes_of.setdefault(("interface", expectation), []).append(node)
-                continue
-        elif len(candidates) > 1 and not is_deleted_by_address:
-            expectation = f"{names}, as several interfaces of {{}} are in the subnet of {vip.address}"
-            nodes_of.setdefault(("interface", expectation), []).append(node)
-            continue
-        _check_address(vip, node, candidates[0], problems)
-        bindings[node] = candidates[0]
-    for (key, expectation), nodes in nodes_of.items():
-        expectation = expectation.format(", ".join(nodes))
-        if key == "address" and bindings:
-            expectation += f"; only {', '.join(bindings)} can serve this one"
-        if key == "address" and is_outside:
-            expectation += ". If your network routes this address to the nodes, name its interface, as in interface: "
-            expectation += str(ports[nodes[0]][0].interface)
-        if key == "address" and vip.subnet_id is not None and vip.address.version == 6:
-            expectation += "; cloudvip attaches and configures interfaces for IPv4 only"
+        choice = _port_outside_subnets(vip, own, cloud) if is_outside else _port_in_subnet(vip, own)
+        if isinstance(choice, Port):
+            _check_address(vip, node, choice, problems)
+            bindings[node] = choice
+        elif choice.key != "address" or not _may_lack_subnet(vip, predicted):
+            nodes_of.setdefault(choice, []).append(node)
+    for (key, template), nodes in nodes_of.items():
+        expectation = template.format(", ".join(nodes))
+        if key == "address":
+            expectation += _address_hints(vip, bindings, ports[nodes[0]][0], is_outside)
         problems.add(f"{vip.label}.{key}", vip.raw.get(key), expectation)
+    _check_no_node_has_address(vip, ports, problems)
+    return bindings
+
+
+def _port_outside_subnets(vip: VipEntry, own: Sequence[Port], cloud: CloudRecord) -> Port | _PortMismatch:
+    """Choose among one node's ports for a VIP that is in no node's subnet."""
+    if vip.interface is not None:
+        if named := _named(own, vip.interface):
+            return named[0]
+        return _PortMismatch("interface", f"an interface of {{}} that has an address: {_names(own)}")
+    if not cloud.routes_addresses:
+        return _PortMismatch("address", _subnets(own, vip.address.version))
+    with_route = (port for port in own if any(vip.address in network for network in port.routed))
+    return next(with_route, own[0])
+
+
+def _port_in_subnet(vip: VipEntry, own: Sequence[Port]) -> Port | _PortMismatch:
+    """Choose among one node's ports the one whose subnet contains the VIP."""
+    candidates = [port for port in own if port.network_of(vip.address)]
+    if not candidates:
+        return _PortMismatch("address", _subnets(own, vip.address.version))
+    names = _names(candidates)
+    if vip.interface is not None:
+        if named := _named(candidates, vip.interface):
+            return named[0]
+        return _PortMismatch("interface", f"{names}, the interface of {{}} in the subnet of {vip.address}")
+    # The cloud finds an absent VIP by its address, whichever interfaces the nodes still have in its subnet.
+    if len(candidates) > 1 and vip.state != "absent":
+        return _PortMismatch("interface", f"{names}, as several interfaces of {{}} are in the subnet of {vip.address}")
+    return candidates[0]
+
+
+def _named(ports: Sequence[Port], interface: str) -> list[Port]:
+    return [port for port in ports if str(port.interface).lower() == interface.lower()]
+
+
+def _names(ports: Sequence[Port]) -> str:
+    return " or ".join(str(port.interface) for port in ports)
+
+
+def _may_lack_subnet(vip: VipEntry, predicted: bool) -> bool:
+    """Return whether it is no error that a node has no port in the VIP's subnet.
+
+    An earlier removal may have stopped half-way, and a new node may lack a port that the others have.
+    """
+    return vip.state == "absent" or _may_lack_ports(vip, predicted)
+
+
+def _address_hints(vip: VipEntry, bindings: Mapping[str, Port], example: Port, is_outside: bool) -> str:
+    """Return the end of the message about a VIP that is in none of a node's subnets."""
+    hints = ""
+    if bindings:
+        hints += f"; only {', '.join(bindings)} can serve this one"
+    if is_outside:
+        hints += ". If your network routes this address to the nodes, name its interface, as in interface: "
+        hints += str(example.interface)
+    if vip.subnet_id is not None and vip.address.version == 6:
+        hints += "; cloudvip attaches and configures interfaces for IPv4 only"
+    return hints
+
+
+def _check_no_node_has_address(vip: VipEntry, ports: Mapping[str, Sequence[Port]], problems: Problems) -> None:
     for node, own in ports.items():
         further = [other.ip for port in own for other in port.others if other.version == 4]
         if vip.address in (*(port.address for port in own), *further):
             expectation = f"an address that no node has for itself: this one is {node}'s"
             problems.add(f"{vip.label}.address", vip.raw["address"], expectation)
-    return bindings
 
 
 def _subnets(own: Sequence[Port], version: int) -> str:

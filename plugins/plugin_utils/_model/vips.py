@@ -149,24 +149,12 @@ def parse_vip(
     cloud = cloud_named(settings.cloud)
     address, prefix = read_address(given, label, problems, cloud.routes_addresses or not cloud.has_ports)
     version = 4 if address is None else address.version
-    routes: tuple[CloudRoute, ...] = ()
-    if given.get("routes") and version == 6:
-        expectation = "[]: a route for IPv6 cannot lead to an address"
-        problems.add(f"{label}.routes", given["routes"], expectation)
-    else:
-        routes = parse_routes(given.get("routes", []), f"{label}.routes", cloud.route_table, problems)
+    routes = _read_routes(given, label, version, cloud, problems)
     state = read_choice(f"{label}.state", given.get("state", "present"), STATES, problems)
-    public_ip = switch(given.get("public_ip"))
-    if "public_ip" in given and public_ip is None:
-        problems.add(f"{label}.public_ip", given["public_ip"], "true or false: the cloud chooses the address")
-    elif public_ip and version == 6:
-        problems.add(f"{label}.public_ip", True, "false: an IPv6 address needs no other one to be public")
+    public_ip = _read_public_ip(given, label, version, problems)
     if "subnet_id" in given:
         check_ocid(f"{label}.subnet_id", given["subnet_id"], "subnet", POD_REQUIRED_KEYS["subnet_id"], problems)
-    preferred = meant_node(given.get("preferred_node"), settings.nodes)
-    if "preferred_node" in given and preferred not in settings.nodes:
-        expectation = f"one of the nodes {', '.join(settings.nodes)}{suggest(given['preferred_node'], settings.nodes)}"
-        problems.add(f"{label}.preferred_node", given["preferred_node"], expectation)
+    preferred = _read_preferred_node(given, label, settings.nodes, problems)
     tags = read_tags(given.get("tags", {}), f"{label}.tags", problems)
     defined_tags = read_defined_tags(given.get("defined_tags", {}), f"{label}.defined_tags", problems)
     router_settings = parse_router_settings(given, label, version, problems)
@@ -198,6 +186,33 @@ def parse_vip(
         nsg_ids=nsg_ids,
         raw=given,
     )
+
+
+def _read_routes(
+    given: Mapping[str, Any], label: str, version: int, cloud: CloudRecord, problems: Problems
+) -> tuple[CloudRoute, ...]:
+    if given.get("routes") and version == 6:
+        problems.add(f"{label}.routes", given["routes"], "[]: a route for IPv6 cannot lead to an address")
+        return ()
+    return parse_routes(given.get("routes", []), f"{label}.routes", cloud.route_table, problems)
+
+
+def _read_public_ip(given: Mapping[str, Any], label: str, version: int, problems: Problems) -> bool | None:
+    """Return whether the VIP is to have a public IP, or None if the entry does not say."""
+    public_ip = switch(given.get("public_ip"))
+    if "public_ip" in given and public_ip is None:
+        problems.add(f"{label}.public_ip", given["public_ip"], "true or false: the cloud chooses the address")
+    elif public_ip and version == 6:
+        problems.add(f"{label}.public_ip", True, "false: an IPv6 address needs no other one to be public")
+    return public_ip
+
+
+def _read_preferred_node(given: Mapping[str, Any], label: str, nodes: Sequence[str], problems: Problems) -> str | None:
+    preferred = meant_node(given.get("preferred_node"), nodes)
+    if "preferred_node" in given and preferred not in nodes:
+        expectation = f"one of the nodes {', '.join(nodes)}{suggest(given['preferred_node'], nodes)}"
+        problems.add(f"{label}.preferred_node", given["preferred_node"], expectation)
+    return preferred
 
 
 def _check_cloud_keys(given: Mapping[str, Any], label: str, settings: Settings, problems: Problems) -> None:

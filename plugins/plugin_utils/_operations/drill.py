@@ -63,15 +63,8 @@ def drill_plan(
     clusters = sorted({str(hostvars[host]["cloudvip_cluster"]) for host in hosts})
     if len(clusters) > 1:
         return {"problems": [f"expected one cluster, not {', '.join(clusters)}: choose with --limit {clusters[0]}"]}
-    problems = []
-    if kind not in _DESCRIPTIONS:
-        problems.append(f"drill_kind = {kind!r}: expected {', '.join(_DESCRIPTIONS)}")
-    if interface and kind != "link":
-        problems.append(f"drill_interface = {interface!r}: expected none, or drill_kind=link")
-    if prober in hosts:
-        problems.append(f"drill_prober = {prober!r}: expected a host outside the cluster, as clients are")
     flows = flows.replace(",", " ").split() if isinstance(flows, str) else list(flows)
-    problems += [f"drill_flows = {flow!r}: expected an IP address" for flow in flows if not _is_address(flow)]
+    problems = list(_option_problems(hosts, kind, interface, prober, flows))
     problems += _connection_problems(connections, server, flows, [*hosts, prober])
     valid = list(filter(_is_address, flows))
     problems += drill_filters.problems(networks, valid, flows[0] if connections and flows else "", port)
@@ -82,20 +75,17 @@ def drill_plan(
         return {"problems": [refusal]}
     problems += refusals(cluster, cluster.errors)
     held = {name: node for node in statuses for name in cluster.held_by(node)}
-    if group and group not in held:
-        problems.append(f"drill_group = {group!r}: expected a group that a node holds ({', '.join(held) or 'none'})")
-    elif not held:
-        problems.append("no node holds a VIP")
+    problems += _group_problems(group, held)
     if problems:
         return {"problems": problems}
     group = group or min(held)
     holder = held[group]
     obstacles = _takeover_problems(cluster, kind, group, holder)
-    obstacles += link_drill.problems(cluster, group, holder, interface) if kind == "link" else ()
+    if kind == "link":
+        obstacles += link_drill.problems(cluster, group, holder, interface)
     if obstacles:
         return {"problems": obstacles}
-    cloud = cloud_named(hostvars[holder].get("cloudvip_cloud"))
-    if kind == "assumptions" and not (cloud.tries_assumptions and "instance_id" in statuses[holder]):
+    if kind == "assumptions" and not _can_try_assumptions(hostvars[holder].get("cloudvip_cloud"), statuses[holder]):
         titles = " or ".join(known.title for known in CLOUDS.values() if known.tries_assumptions)
         return {"problems": [f"drill_kind = {kind!r}: expected a cluster in {titles}"]}
     engine = statuses[holder]["engine"]
@@ -124,6 +114,33 @@ def drill_plan(
         "has_cib": control.has_cib,
         **(_link_fault(interface) if kind == "link" else _fault(kind, control, group)),
     }
+
+
+def _option_problems(
+    hosts: Sequence[str], kind: str, interface: str, prober: str, flows: Sequence[str]
+) -> Iterator[str]:
+    """Yield the errors in the `drill_*` variables that show without the nodes' statuses."""
+    if kind not in _DESCRIPTIONS:
+        yield f"drill_kind = {kind!r}: expected {', '.join(_DESCRIPTIONS)}"
+    if interface and kind != "link":
+        yield f"drill_interface = {interface!r}: expected none, or drill_kind=link"
+    if prober in hosts:
+        yield f"drill_prober = {prober!r}: expected a host outside the cluster, as clients are"
+    for flow in flows:
+        if not _is_address(flow):
+            yield f"drill_flows = {flow!r}: expected an IP address"
+
+
+def _group_problems(group: str, held: Mapping[str, str]) -> Iterator[str]:
+    """Yield an error if no node holds the chosen group, or any group at all. `held` has each group's holder."""
+    if group and group not in held:
+        yield f"drill_group = {group!r}: expected a group that a node holds ({', '.join(held) or 'none'})"
+    elif not held:
+        yield "no node holds a VIP"
+
+
+def _can_try_assumptions(cloud: Any, holder: Mapping[str, Any]) -> bool:
+    return cloud_named(cloud).tries_assumptions and "instance_id" in holder
 
 
 def _fault(kind: str, control: Control, group: str) -> dict[str, Any]:

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from ...module_utils._security_rules import parse_ports
@@ -46,21 +46,28 @@ def unequal_files(cluster: ClusterStatuses) -> Iterator[tuple[str, str]]:
             if unit.get("listed_files") is not None:
                 services.setdefault(name, {})[node] = unit["listed_files"]
     for name, nodes in services.items():
-        found = []
-        for path in sorted({path for files in nodes.values() for path in files}):
-            versions: dict[str, list[str]] = {}
-            for node, files in nodes.items():
-                # A directory is listed itself only where it is missing.
-                is_directory = path not in files and all(not each.get(path, [""])[0] for each in nodes.values())
-                versions.setdefault("directory" if is_directory else files.get(path, [""])[0], []).append(node)
-            if "" in versions:
-                found.append(f"{path} is missing on {' and '.join(versions[''])}")
-            elif len(versions) > 1:
-                found.append(f"{path} differs between {' and '.join(map('/'.join, versions.values()))}")
+        paths = sorted({path for files in nodes.values() for path in files})
+        found = [text for path in paths if (text := _file_difference(path, nodes))]
         if found:
             more = f"; and {len(found) - _SHOWN_FILES} more" if len(found) > _SHOWN_FILES else ""
             text = f"service {name}: {'; '.join(found[:_SHOWN_FILES])}{more}"
             yield text, "copy the right version to all nodes, or correct the service's `files`"
+
+
+def _file_difference(path: str, nodes: Mapping[str, Mapping[str, Any]]) -> str:
+    """Say on which nodes a path is missing or different, or return "". `nodes` has each node's listed files."""
+    digests = {node: files.get(path, [""])[0] for node, files in nodes.items()}
+    # A directory is listed itself, without a digest, only where it is missing.
+    is_directory = not any(digests.values())
+    nodes_by_version: dict[str, list[str]] = {}
+    for node, files in nodes.items():
+        version = "directory" if is_directory and path not in files else digests[node]
+        nodes_by_version.setdefault(version, []).append(node)
+    if "" in nodes_by_version:
+        return f"{path} is missing on {' and '.join(nodes_by_version[''])}"
+    if len(nodes_by_version) > 1:
+        return f"{path} differs between {' and '.join(map('/'.join, nodes_by_version.values()))}"
+    return ""
 
 
 def socket_warnings(status: Status) -> Iterator[str]:
@@ -99,29 +106,43 @@ def port_problems(cluster: ClusterStatuses, standby: Status, group: str = "") ->
 
 
 def _ports(group: Mapping[str, Any], holder: Status, standby: Status) -> Iterator[PortProblem]:
+    """Yield why the standby could not serve the ports on which the holder listens for the group's VIPs."""
     vips = [vip["address"] for vip in group.get("vips", ())]
     reached = {*vips, *_ANY_ADDRESS}
-    for needed in (each for each in holder.get("listeners", ()) if each["address"] in reached):
-        port = needed["port"]
-        program = needed["program"]
-        is_service = needed["unit"] in group.get("services", ())
-        unit = needed["unit"] if is_service or needed["unit"] == holder.get("elector_unit") else ""
-        is_essential = bool(unit) and holder.get("units", {}).get(unit, {}).get("essential", True)
-        others = [each for each in standby.get("listeners", ()) if each["port"] == port]
-        twins = {each["address"] for each in others if each["program"] == program}
-        closed = [vip for vip in vips if _overlap(needed["address"], vip) and _only_closed(vip, port, holder, standby)]
-        if (unit or twins) and closed:
-            at = f" at {', '.join(closed)}" if len(closed) < len(vips) else ""
-            text = f"the firewall closes port {port} of {program}{at}"
-            yield PortProblem(text, "open it, as on the holder", unit, is_essential)
-        if twins and not is_service and not twins & reached:
+    for needed in holder.get("listeners", ()):
+        if needed["address"] in reached:
+            yield from _listener_problems(needed, vips, group.get("services", ()), holder, standby)
+
+
+def _listener_problems(
+    needed: Mapping[str, Any], vips: Sequence[str], services: Collection[str], holder: Status, standby: Status
+) -> Iterator[PortProblem]:
+    """Yield the standby's obstacles to one listening socket of the holder. `services` has the group's units."""
+    port = needed["port"]
+    program = needed["program"]
+    is_service = needed["unit"] in services
+    unit = needed["unit"] if is_service or needed["unit"] == holder.get("elector_unit") else ""
+    is_essential = bool(unit) and holder.get("units", {}).get(unit, {}).get("essential", True)
+    on_same_port = [each for each in standby.get("listeners", ()) if each["port"] == port]
+    # Where the same program already listens on the standby.
+    twin_addresses = {each["address"] for each in on_same_port if each["program"] == program}
+
+    closed = [vip for vip in vips if _overlap(needed["address"], vip) and _only_closed(vip, port, holder, standby)]
+    if closed and (unit or twin_addresses):
+        at = f" at {', '.join(closed)}" if len(closed) < len(vips) else ""
+        text = f"the firewall closes port {port} of {program}{at}"
+        yield PortProblem(text, "open it, as on the holder", unit, is_essential)
+    if not is_service:
+        if twin_addresses and twin_addresses.isdisjoint({*vips, *_ANY_ADDRESS}):
             text = f"{program} does not listen for the VIPs at port {port}"
             yield PortProblem(text, "have it listen on all addresses")
+        return
+    for other in on_same_port:
         # A socket that the holder has too is evidently no obstacle, and systemd's own are passed to their services.
-        for other in (each for each in others if each not in holder["listeners"] and each["program"] != "systemd"):
-            if is_service and other["unit"] != unit and _overlap(needed["address"], other["address"]):
-                text = f"{unit} needs port {port}, which {other['program']} has outside of that service"
-                yield PortProblem(text, f"stop that program; ss -ltnp sport = {port} shows it", unit, is_essential)
+        is_harmless = other in holder["listeners"] or other["program"] == "systemd" or other["unit"] == unit
+        if not is_harmless and _overlap(needed["address"], other["address"]):
+            text = f"{unit} needs port {port}, which {other['program']} has outside of that service"
+            yield PortProblem(text, f"stop that program; ss -ltnp sport = {port} shows it", unit, is_essential)
 
 
 def _overlap(one: str, other: str) -> bool:

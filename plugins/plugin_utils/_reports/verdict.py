@@ -7,11 +7,12 @@ A cluster is well if every VIP has exactly one holder, and `takeover.objections`
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any, NamedTuple
 
 from .._engines import engine_of
+from .._security.links import RuleFinding
 from . import reachability, standbys, takeover
 from .statuses import ClusterStatuses, Status
 from .takeover import Occasion, is_withdrawn, objection_kinds
@@ -72,6 +73,32 @@ class ClusterVerdict(NamedTuple):
         ]
 
 
+class _Redundancy(NamedTuple):
+    """What a cluster has in reserve for a failover.
+
+    :param holders: the nodes that serve a VIP
+    :param without_successor: the holders from which no other node would take over
+    :param withdrawn: the nodes that an operator has taken out of service
+    :param has_no_spare_vote: whether the loss of one more node would end the quorum
+    """
+
+    holders: list[str]
+    without_successor: list[str]
+    withdrawn: list[str]
+    has_no_spare_vote: bool
+
+    @classmethod
+    def of(cls, cluster: ClusterStatuses) -> _Redundancy:
+        serving = {node for nodes in _holders(cluster).values() for node in nodes}
+        holders = [node for node in cluster.nodes if node in serving]
+        return cls(
+            holders=holders,
+            without_successor=[holder for holder in holders if not _successors(cluster, holder)],
+            withdrawn=[node for node in cluster.nodes if is_withdrawn(cluster, node)],
+            has_no_spare_vote=any(status.get("quorum_survives_loss") is False for status in cluster.statuses.values()),
+        )
+
+
 def judge(cluster: ClusterStatuses, with_clients: bool = True) -> ClusterVerdict:
     """Return the verdict on whether a cluster serves its VIPs, and whether another node would take them over.
 
@@ -81,64 +108,103 @@ def judge(cluster: ClusterStatuses, with_clients: bool = True) -> ClusterVerdict
         result = f"No node of cluster '{cluster.name}' has reported where the VIPs are."
         return ClusterVerdict(cluster, list(_all_node_problems(cluster)), True, result)
     if _has_no_leader(cluster):
-        addresses = ", ".join(_holders(cluster))
-        problem = Problem(f"nobody serves {addresses}: the elector has chosen no node", False)
-        result = f"No node of cluster '{cluster.name}' has the VIPs. A new cluster gets them when a leader is elected."
-        others = dict.fromkeys(
-            p._replace(is_temporary=False) for p in (*_cloud_problems(cluster), *_all_node_problems(cluster))
-        )
-        return ClusterVerdict(cluster, [problem, *others], False, result)
+        return _judge_without_leader(cluster)
     if lacking_resources := takeover.groups_without_resource(cluster):
         return _judge_without(cluster, lacking_resources, with_clients)
     serving = [*_serving_problems(cluster), *map(Problem, split_groups(cluster.statuses))]
-    problems = [*serving, *_stale_holder_problems(cluster), *_cloud_problems(cluster), *_heartbeat_problems(cluster)]
-    problems += [*_all_node_problems(cluster), *_service_problems(cluster), *_defect_problems(cluster)]
-    not_forwarded, unreachable, defects = (
-        [Problem(each.text, False, each.remedy) for each in find(cluster) if each.is_certain] if with_clients else []
-        for find in (reachability.not_forwarded, reachability.unreachable_services, reachability.defects)
-    )
-    problems += [*not_forwarded, *unreachable, *defects]
-    critical = ["does not have exactly one holder for each VIP"] if serving else []
-    if unserved := [address for address, holders in _holders(cluster).items() if not holders]:
-        critical = [f"has no node that is known to serve {', '.join(unserved)}"]
-    lacking = {vip["address"] for status in cluster.statuses.values() for vip in _vips(status) if _is_lost(vip)}
-    if lacking:
-        critical.append(f"cannot serve all clients of {', '.join(sorted(lacking))}")
-    elif cluster.cloud_problems:
-        critical.append("lacks something in the cloud that its clients or a failover need")
-    holders = [node for node in cluster.nodes if any(node in nodes for nodes in _holders(cluster).values())]
-    if not_forwarding := [h for h in holders if takeover.NOT_FORWARDING in objection_kinds(cluster, h)]:
-        critical.append(f"does not route everything: {not_forwarding[0]} has the VIPs and does not forward")
-    if not_forwarded:
-        critical.append("routes no client's packets: the cloud's security rules refuse them")
-    if unsynced := [
-        node for node, status in cluster.statuses.items() if not _shares_connections(cluster, node, status)
-    ]:
-        critical.append(f"would lose its connections in a failover: they are not shared on {', '.join(unsynced)}")
-    alone = [holder for holder in holders if not _successors(cluster, holder)]
-    withdrawn = [node for node in cluster.nodes if is_withdrawn(cluster, node)]
-    if stuck := [holder for holder in alone if set(cluster.nodes) - {holder, *withdrawn}]:
-        critical.append(f"cannot fail over: no other node would take over from {' or '.join(stuck)}")
-    has_no_spare_vote = any(status.get("quorum_survives_loss") is False for status in cluster.statuses.values())
-    if has_no_spare_vote and not stuck and len(cluster.nodes) > 1 and not withdrawn:
-        critical.append("cannot fail over: it would lose its quorum with the next node")
+    not_forwarded = _certain(reachability.not_forwarded(cluster)) if with_clients else []
+    unreachable = _certain(reachability.unreachable_services(cluster)) if with_clients else []
+    rule_defects = _certain(reachability.defects(cluster)) if with_clients else []
+    problems = [
+        *serving,
+        *_stale_holder_problems(cluster),
+        *_cloud_problems(cluster),
+        *_heartbeat_problems(cluster),
+        *_all_node_problems(cluster),
+        *_service_problems(cluster),
+        *_defect_problems(cluster),
+        *not_forwarded,
+        *unreachable,
+        *rule_defects,
+    ]
+    redundancy = _Redundancy.of(cluster)
+    critical = [
+        *_service_failures(cluster, has_serving_problems=bool(serving)),
+        *_routing_failures(cluster, redundancy.holders, is_refused_by_cloud=bool(not_forwarded)),
+        *_failover_failures(cluster, redundancy),
+    ]
     if critical:
         result = " and ".join(critical)
-    elif down := [name for name, (_node, state) in _services(cluster).items() if state not in _RUNNING]:
-        result = f"serves its VIPs, but runs {' and '.join(down)} on no node"
-    elif unreachable:
-        result = "has its VIPs, but no client can reach its services"
-    elif withdrawn and (alone or has_no_spare_vote):
-        result = f"serves its VIPs, but cannot fail over without {' and '.join(withdrawn)}"
-    elif failed := [node for node, status in cluster.statuses.items() if status.get("has_failed_before")]:
-        result = f"serves its VIPs, but a failover to {' or '.join(failed)} may fail, as the last attempt there did"
-    elif problems:
-        # A paused elector starts no failover, although every node is ready.
-        is_sure = not (alone or any(engine_of(status).has_elector for status in cluster.statuses.values()))
-        result = "serves its VIPs" + (" and would fail over" if is_sure else "") + ", but not all is well"
     else:
-        result = "is well"
+        result = _uncritical_result(cluster, redundancy, is_unreachable=bool(unreachable), has_problems=bool(problems))
     return ClusterVerdict(cluster, list(dict.fromkeys(problems)), bool(critical), f"Cluster '{cluster.name}' {result}.")
+
+
+def _judge_without_leader(cluster: ClusterStatuses) -> ClusterVerdict:
+    """Return the verdict on a cluster whose elector has chosen no node. Waiting would mend none of its problems."""
+    addresses = ", ".join(_holders(cluster))
+    problem = Problem(f"nobody serves {addresses}: the elector has chosen no node", False)
+    result = f"No node of cluster '{cluster.name}' has the VIPs. A new cluster gets them when a leader is elected."
+    others = [*_cloud_problems(cluster), *_all_node_problems(cluster)]
+    permanent = dict.fromkeys(each._replace(is_temporary=False) for each in others)
+    return ClusterVerdict(cluster, [problem, *permanent], False, result)
+
+
+def _certain(findings: Iterable[RuleFinding]) -> list[Problem]:
+    return [Problem(each.text, False, each.remedy) for each in findings if each.is_certain]
+
+
+def _service_failures(cluster: ClusterStatuses, has_serving_problems: bool) -> Iterator[str]:
+    """Yield the parts of the summary sentence that say which VIPs are not served, or not for all clients."""
+    if unserved := [address for address, holders in _holders(cluster).items() if not holders]:
+        yield f"has no node that is known to serve {', '.join(unserved)}"
+    elif has_serving_problems:
+        yield "does not have exactly one holder for each VIP"
+    lacking = {vip["address"] for status in cluster.statuses.values() for vip in _vips(status) if _is_lost(vip)}
+    if lacking:
+        yield f"cannot serve all clients of {', '.join(sorted(lacking))}"
+    elif cluster.cloud_problems:
+        yield "lacks something in the cloud that its clients or a failover need"
+
+
+def _routing_failures(cluster: ClusterStatuses, holders: Sequence[str], is_refused_by_cloud: bool) -> Iterator[str]:
+    """Yield the parts of the summary sentence that say how routers fail their clients."""
+    if not_forwarding := [node for node in holders if takeover.NOT_FORWARDING in objection_kinds(cluster, node)]:
+        yield f"does not route everything: {not_forwarding[0]} has the VIPs and does not forward"
+    if is_refused_by_cloud:
+        yield "routes no client's packets: the cloud's security rules refuse them"
+    unsynced = [node for node, status in cluster.statuses.items() if not _shares_connections(cluster, node, status)]
+    if unsynced:
+        yield f"would lose its connections in a failover: they are not shared on {', '.join(unsynced)}"
+
+
+def _failover_failures(cluster: ClusterStatuses, redundancy: _Redundancy) -> Iterator[str]:
+    """Yield the part of the summary sentence that says why a failover would fail, unless withdrawn nodes explain it."""
+    in_service = set(cluster.nodes) - set(redundancy.withdrawn)
+    if stuck := [holder for holder in redundancy.without_successor if in_service - {holder}]:
+        yield f"cannot fail over: no other node would take over from {' or '.join(stuck)}"
+    elif redundancy.has_no_spare_vote and len(cluster.nodes) > 1 and not redundancy.withdrawn:
+        yield "cannot fail over: it would lose its quorum with the next node"
+
+
+def _uncritical_result(
+    cluster: ClusterStatuses, redundancy: _Redundancy, is_unreachable: bool, has_problems: bool
+) -> str:
+    """Return the summary, after the cluster's name, of a cluster without a critical failure."""
+    if down := [name for name, (_node, state) in _services(cluster).items() if state not in _RUNNING]:
+        return f"serves its VIPs, but runs {' and '.join(down)} on no node"
+    if is_unreachable:
+        return "has its VIPs, but no client can reach its services"
+    if redundancy.withdrawn and (redundancy.without_successor or redundancy.has_no_spare_vote):
+        return f"serves its VIPs, but cannot fail over without {' and '.join(redundancy.withdrawn)}"
+    if failed := [node for node, status in cluster.statuses.items() if status.get("has_failed_before")]:
+        return f"serves its VIPs, but a failover to {' or '.join(failed)} may fail, as the last attempt there did"
+    if not has_problems:
+        return "is well"
+    # A paused elector starts no failover, although every node is ready.
+    if redundancy.without_successor or any(engine_of(status).has_elector for status in cluster.statuses.values()):
+        return "serves its VIPs, but not all is well"
+    return "serves its VIPs and would fail over, but not all is well"
 
 
 def _judge_without(

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Any
 
 from .._agent.network import taken_over
@@ -29,13 +29,9 @@ def changes(model: Model, nodes: Mapping[str, Data], program: str) -> list[str]:
     renamed = {old: name for name, facts in nodes.items() if (old := _former_name(name, facts, model))}
     built = {name: facts for name, facts in nodes.items() if _is_built(name, facts) or name in renamed.values()}
     if built:
-        lines = list(_node_lines(model, nodes, built, renamed))
-        lines += [line_of(change) for change in _differences(model, built.values()) if change.key != "instance"]
-        if any((facts.get("site") or {}).get("program") != program for facts in built.values()):
-            lines.append("cloudvip updated")
+        lines = [*_node_lines(model, nodes, built, renamed), *_update_lines(model, built.values(), program)]
     else:
-        found = (change for change in difference(None, model) if change.key not in ("engine", "cloud"))
-        lines = [_new_cluster(model), *map(line_of, found)]
+        lines = list(_new_cluster_lines(model))
     for name, facts in nodes.items():
         lines += [f"interface {each} of {name} now configured by cloudvip" for each in taken_over(model, name, facts)]
     return [f"{model['cluster']}: {line}" for line in dict.fromkeys(lines)]
@@ -44,7 +40,7 @@ def changes(model: Model, nodes: Mapping[str, Data], program: str) -> list[str]:
 def site_changes(model: Model, nodes: Mapping[str, Data], program: str) -> list[str]:
     """Describe each difference between the inventory and the nodes that only site.yml can apply."""
     lines = []
-    sites = {name: nodes[name].get("site") or {} for name in model["nodes"]}
+    sites = {name: _site(nodes[name]) for name in model["nodes"]}
     for name, site in sites.items():
         if not site:
             lines.append(f"{name} is new, or has not stored its settings")
@@ -72,23 +68,51 @@ def _differences(model: Model, nodes: Iterable[Data]) -> Iterator[Change]:
             yield from difference(applied, model)
 
 
-def _new_cluster(model: Model) -> str:
+def _update_lines(model: Model, built: Collection[Data], program: str) -> Iterator[str]:
+    """Yield the changes of the settings and of the agent, from the facts of the nodes that a run has configured."""
+    for change in _differences(model, built):
+        # `_node_lines` reports another instance as a replaced node.
+        if change.key != "instance":
+            yield line_of(change)
+    if any(_site(facts).get("program") != program for facts in built):
+        yield "cloudvip updated"
+
+
+def _new_cluster_lines(model: Model) -> Iterator[str]:
+    """Yield a heading for a cluster that no node has yet, and then everything that it gets."""
     names = ", ".join(model["nodes"])
     if engine_of(model).is_foreign:
-        return f"agent installed on {names}"
-    return f"new cluster of {names} with the engine {model['engine']}"
+        yield f"agent installed on {names}"
+    else:
+        yield f"new cluster of {names} with the engine {model['engine']}"
+    for change in difference(None, model):
+        if change.key not in ("engine", "cloud"):
+            yield line_of(change)
+
+
+def _site(facts: Data) -> Data:
+    """Return the section `site` of a node's configuration: what site.yml has last set up. Empty on a new node."""
+    return facts.get("site") or {}
 
 
 def _node_lines(
     model: Model, nodes: Mapping[str, Data], built: Mapping[str, Data], renamed: Mapping[str, str]
 ) -> Iterator[str]:
     """Yield the nodes that leave, join or are replaced. Only the machines' facts tell these cases apart."""
-    sites = [facts.get("site") or {} for facts in built.values()]
+    sites = [_site(facts) for facts in built.values()]
     staying = {*model["nodes"], *renamed}
-    yield from (f"node {name} removed" for site in sites for name in site.get("addresses", ()) if name not in staying)
-    yield from (f"node {name} {_arrival(name, facts, sites)}" for name, facts in nodes.items() if name not in built)
-    yield from (f"node {name} replaced" for name, facts in built.items() if _is_clone(name, facts))
-    yield from (f"node {old} renamed to {name}" for old, name in renamed.items())
+    known = [name for site in sites for name in site.get("addresses", ())]
+    for name in known:
+        if name not in staying:
+            yield f"node {name} removed"
+    for name, facts in nodes.items():
+        if name not in built:
+            yield f"node {name} {_arrival(name, facts, sites)}"
+    for name, facts in built.items():
+        if _is_clone(name, facts):
+            yield f"node {name} replaced"
+    for old, name in renamed.items():
+        yield f"node {old} renamed to {name}"
 
 
 def _is_built(node: str, facts: Data) -> bool:
@@ -107,7 +131,7 @@ def _arrival(node: str, facts: Data, sites: Iterable[Data]) -> str:
 
 def _is_clone(node: str, facts: Data) -> bool:
     """Return whether the machine's own configuration knows another instance by the node's name."""
-    known = (facts.get("site") or {}).get("members", {}).get(node, {}).get("instance_id")
+    known = _site(facts).get("members", {}).get(node, {}).get("instance_id")
     # Without a cloud, the instance ID is a MAC address, which may change on the same machine.
     is_mac = any(vnic.get("mac") == facts.get("instance_id") for vnic in facts.get("vnics", ()))
     return bool(known) and facts.get("instance_id", "") not in ("", known) and not is_mac
@@ -115,6 +139,8 @@ def _is_clone(node: str, facts: Data) -> bool:
 
 def _former_name(node: str, facts: Data, model: Model) -> str:
     """Return a renamed node's old name, or "": the name stored for its address, if the inventory has dropped it."""
-    known = (facts.get("site") or {}).get("addresses", {})
-    names = (name for name, address in known.items() if address == model["addresses"].get(node))
-    return "" if node in known else next((name for name in names if name not in model["nodes"]), "")
+    known = _site(facts).get("addresses", {})
+    if node in known:
+        return ""
+    with_same_address = (name for name, address in known.items() if address == model["addresses"].get(node))
+    return next((name for name in with_same_address if name not in model["nodes"]), "")

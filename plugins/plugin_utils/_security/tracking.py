@@ -67,18 +67,13 @@ def needs_tracking(router: Router, local: ConnectionSet) -> Iterator[RuleFinding
 
 
 def _tracked(router: Router, link: Link, way: str, ignored: ConnectionSet) -> Iterator[_Tracked]:
-    """Yield the traffic that passes both this link and another today, and that no stateless rule saves here."""
-    sets = link.interfaces[router.node].sets
+    """Yield the routed traffic that this link admits only through the cloud's tracking of connections.
+
+    The tracked state stays with the old holder in a failover, so such traffic needs a stateless rule to survive.
+    """
     far = router.passable(link, way)
-    # The internet's answers come from no member of a group. A prefix list may have any address.
     is_nat = link.is_nat_gateway and way == EGRESS
-    answering = only(sets, lambda rule: not (is_nat and names_group(rule)) or rule.peer.startswith("pl-"))
-    saving = only(sets, lambda rule: rule.is_stateless) if router.view.needs_stateless else answering
-    samples = (CLIENT_PORT,) if router.view.client_ports(link, way) == CLIENT_PORTS else (CLIENT_PORT, _LOW_PORT)
-    saved, answered = (
-        reduce(and_, (admitted(each, way, port, tracks=False).possibly for port in samples))
-        for each in (saving, answering)
-    )
+    saved, answered = _without_tracking(router, link, way, is_nat)
     every = dict.fromkeys(each.sets for each in link.interfaces.values())
     passing = reduce(and_, (admitted(each, way, port).surely for each in every for port in CLIENT_PORTS))
     ports_onwards = router.onwards(link, way) & _SERVER_PORTS
@@ -92,17 +87,34 @@ def _tracked(router: Router, link: Link, way: str, ignored: ConnectionSet) -> It
         ports &= (network & far).for_any_address()
         # Of a route's destination or of an unknown network, only a part may be in use.
         is_vague = "/" not in peer or (way == EGRESS and link.is_first and not is_nat)
-        unsaved, unanswered = (
-            (network & far & ports) - ignored - ((each & far).for_any_address() if is_vague else each)
-            for each in (saved, answered)
-        )
+        routed = (network & far & ports) - ignored
+        unsaved = routed - ((saved & far).for_any_address() if is_vague else saved)
         if not unsaved:
             continue
-        for protocol in (TCP, UDP):
-            for span in port_ranges(ports, protocol):
-                if (traffic := ConnectionSet.of(protocol, ports=span)) & unsaved:
-                    rule = Rule(way, str(protocol), peer, span)
-                    yield _Tracked(link, _source(link, way, traffic & network), rule, bool(traffic & unanswered))
+        unanswered = routed - ((answered & far).for_any_address() if is_vague else answered)
+        for protocol, span, traffic in _by_port_range(ports):
+            if traffic & unsaved:
+                rule = Rule(way, str(protocol), peer, span)
+                yield _Tracked(link, _source(link, way, traffic & network), rule, bool(traffic & unanswered))
+
+
+def _without_tracking(router: Router, link: Link, way: str, is_nat: bool) -> tuple[ConnectionSet, ConnectionSet]:
+    """Return the connections whose answers pass untracked: by a rule that survives a failover, and by any rule."""
+    sets = link.interfaces[router.node].sets
+    # The internet's answers come from no member of a group. A prefix list may have any address.
+    answering = only(sets, lambda rule: not (is_nat and names_group(rule)) or rule.peer.startswith("pl-"))
+    saving = only(sets, lambda rule: rule.is_stateless) if router.view.needs_stateless else answering
+    samples = (CLIENT_PORT,) if router.view.client_ports(link, way) == CLIENT_PORTS else (CLIENT_PORT, _LOW_PORT)
+    saved = reduce(and_, (admitted(saving, way, port, tracks=False).possibly for port in samples))
+    answered = reduce(and_, (admitted(answering, way, port, tracks=False).possibly for port in samples))
+    return saved, answered
+
+
+def _by_port_range(ports: ConnectionSet) -> Iterator[tuple[int, tuple[int, int], ConnectionSet]]:
+    """Yield the protocol, the ports and the connections of each range of TCP or UDP ports in a set."""
+    for protocol in (TCP, UDP):
+        for span in port_ranges(ports, protocol):
+            yield protocol, span, ConnectionSet.of(protocol, ports=span)
 
 
 def _peers(router: Router, link: Link, way: str) -> list[str]:

@@ -7,7 +7,7 @@ A public IP's ownership tag records its VIP's subnet and address.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 
@@ -33,9 +33,20 @@ def plan(snapshot: TenancySnapshot) -> Plan:
     """
     todo = Plan(result={"addresses": {}, "unlisted": []})
     current = _read(snapshot)
+    used = _plan_wanted(todo, snapshot, current)
     vips = {snapshot.locate(vip): vip for vip in snapshot.cluster.vips}
-    used = []
-    for vip in (vip for vip in snapshot.cluster.wanted if vip.public_ip is not False):
+    for found in current:
+        if found not in used:
+            _plan_unused(todo, snapshot, found, vips)
+    return todo
+
+
+def _plan_wanted(todo: Plan, snapshot: TenancySnapshot, current: Sequence[PublicIp]) -> list[PublicIp | None]:
+    """Plan the public IP of each wanted VIP that may have one, and return those of `current` that the VIPs use."""
+    used: list[PublicIp | None] = []
+    for vip in snapshot.cluster.wanted:
+        if vip.public_ip is False:
+            continue
         try:
             found = _find_for_vip(snapshot, vip, [each for each in current if each not in used])
         except ValueError as error:
@@ -46,17 +57,23 @@ def plan(snapshot: TenancySnapshot) -> Plan:
             todo.result["addresses"][vip.address] = found and found.address
         if vip.public_ip or (found and _tagged_vip(snapshot, found)):
             _keep(todo, snapshot, vip, found)
-    for found in (each for each in current if each not in used):
-        private = snapshot.own_private_ips.get(found.private_ip_id or "")
-        location = (private.subnet_id, private.address) if private else _tagged_vip(snapshot, found)
-        line = vips.get(location) if location else None
-        if location and (snapshot.cluster.is_removed or (line and (not line.is_wanted or line.public_ip is False))):
-            _plan_removal(todo, snapshot, found, must_unassign=bool(line and line.is_wanted))
-        elif location and line:
-            todo.notes.append(f"The public IP {found} has the cluster's tag, but VIP {line.name} does not use it.")
-        elif location and (private or not found.private_ip_id):
-            todo.result["unlisted"].append(location)
-    return todo
+    return used
+
+
+def _plan_unused(todo: Plan, snapshot: TenancySnapshot, found: PublicIp, vips: Mapping[SubnetAddress, VipSpec]) -> None:
+    """Remove or report a public IP that no wanted VIP uses, if it is assigned to the cluster or has its tag."""
+    private = snapshot.own_private_ips.get(found.private_ip_id or "")
+    location = (private.subnet_id, private.address) if private else _tagged_vip(snapshot, found)
+    if not location:
+        return
+    vip = vips.get(location)
+    is_given_up = vip and (not vip.is_wanted or vip.public_ip is False)
+    if snapshot.cluster.is_removed or is_given_up:
+        _plan_removal(todo, snapshot, found, must_unassign=bool(vip and vip.is_wanted))
+    elif vip:
+        todo.notes.append(f"The public IP {found} has the cluster's tag, but VIP {vip.name} does not use it.")
+    elif private or not found.private_ip_id:
+        todo.result["unlisted"].append(location)
 
 
 def _read(snapshot: TenancySnapshot) -> list[PublicIp]:
@@ -111,8 +128,13 @@ def _find_for_vip(snapshot: TenancySnapshot, vip: VipSpec, current: Sequence[Pub
                 "To leave it there, delete its tag that begins with cloudvip, and the VIP gets a new one. Unassign it "
                 "only if nothing uses it there"
             )
-    if not vip.public_ip:
-        return None
+    return _find_by_name(snapshot, vip, request, current) if vip.public_ip else None
+
+
+def _find_by_name(
+    snapshot: TenancySnapshot, vip: VipSpec, request: PublicIpRequest, current: Sequence[PublicIp]
+) -> PublicIp | None:
+    """Return the public IP with the VIP's display name that the VIP may take. Raises ValueError if it is another's."""
     # Fail if a free public IP's tags are unknown: it may be this VIP's, and creating another would duplicate it.
     for each in current:
         if each.private_ip_id is None:
@@ -121,10 +143,8 @@ def _find_for_vip(snapshot: TenancySnapshot, vip: VipSpec, current: Sequence[Pub
     wanted = {snapshot.locate(each) for each in snapshot.cluster.wanted}
     for each in named:
         # The public IP is tagged with an address that is no longer wanted: the user changed the VIP's address.
-        if _tagged_vip(snapshot, each) not in (None, *wanted) and each.private_ip_id in (
-            None,
-            *snapshot.own_private_ips,
-        ):
+        has_former_address = _tagged_vip(snapshot, each) not in (None, *wanted)
+        if has_former_address and each.private_ip_id in (None, *snapshot.own_private_ips):
             return each
     found = find(request, [each for each in named if _tagged_vip(snapshot, each) is None])
     if found and (mark := mark_of(found.tags)) and not snapshot.has_mark(mark):

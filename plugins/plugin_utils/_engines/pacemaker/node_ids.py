@@ -27,31 +27,7 @@ def corosync_ids(
     :param device: whether the cluster is to have a quorum device
     :param addresses: node -> its address. Another machine at another address gets an id of its own
     """
-    names: dict[int, str] = {}
-    ids: dict[str, int] = {}
-    wanted = addresses or {}
-    listed = {member: {node.name: node for node in corosync.configured_members(text)} for member, text in files.items()}
-    own = {member: known[member].address for member, known in listed.items() if member in known}
-    for member, known in listed.items():
-        if known and member not in known:
-            raise RefusalError(
-                f"corosync.conf of {member} has the nodes {sorted(known)}: expected {member} among them. "
-                f"If it has been renamed, give it its name back. {REJOIN_ADVICE} if it is the copy of another node"
-            )
-        for name, (_name, number, address) in known.items():
-            if address != wanted.get(name, address) == own.get(name, wanted.get(name)):
-                # This entry is from the replaced machine of the same name. Reserve its ID, but do not reuse it.
-                names.setdefault(number, name)
-                continue
-            known_id = ids.setdefault(name, number)
-            known_name = names.setdefault(number, name)
-            if (known_id, known_name) != (number, name):
-                other = f"{known_id} for {name}" if known_id != number else f"{number} for {known_name}"
-                raise RefusalError(
-                    f"corosync.conf of {member} has nodeid {number} for {name}, that of another member {other}: "
-                    "expected the same id for a node in all files, and a different one for each node. "
-                    f"{REJOIN_ADVICE} on the node whose corosync does not run with the others"
-                )
+    ids, names = _configured_ids(files, addresses or {})
     counted = {member: [node.name for node in corosync.running_members(text)] for member, text in running.items()}
     # A new quorum device has no vote until its daemons have started.
     voteless = device and not any("quorum.device." in text for text in running.values())
@@ -61,6 +37,48 @@ def corosync_ids(
             ids[name] = max(names, default=0) + 1
             names[ids[name]] = name
     return {name: ids[name] for name in nodes}
+
+
+def _configured_ids(files: Mapping[str, str], wanted: Mapping[str, str]) -> tuple[dict[str, int], dict[int, str]]:
+    """Return the id of each node in the members' files, and the name of each id that is in use or reserved.
+
+    :param wanted: node -> the address that it is to have
+    :raises RefusalError: if the files contradict each other, or one lacks its own node
+    """
+    ids: dict[str, int] = {}
+    names: dict[int, str] = {}
+    listed = {member: {node.name: node for node in corosync.configured_members(text)} for member, text in files.items()}
+    own = {member: known[member].address for member, known in listed.items() if member in known}
+    for member, known in listed.items():
+        if known and member not in known:
+            raise RefusalError(
+                f"corosync.conf of {member} has the nodes {sorted(known)}: expected {member} among them. "
+                f"If it has been renamed, give it its name back. {REJOIN_ADVICE} if it is the copy of another node"
+            )
+        for name, (_name, number, address) in known.items():
+            known_name = names.setdefault(number, name)
+            # The id of a replaced machine stays reserved, and its successor gets a new one.
+            if _is_replaced(address, wanted.get(name), own.get(name)):
+                continue
+            known_id = ids.setdefault(name, number)
+            if (known_id, known_name) != (number, name):
+                other = f"{known_id} for {name}" if known_id != number else f"{number} for {known_name}"
+                raise RefusalError(
+                    f"corosync.conf of {member} has nodeid {number} for {name}, that of another member {other}: "
+                    "expected the same id for a node in all files, and a different one for each node. "
+                    f"{REJOIN_ADVICE} on the node whose corosync does not run with the others"
+                )
+    return ids, names
+
+
+def _is_replaced(listed: str, wanted: str | None, own: str | None) -> bool:
+    """Return whether an entry of a corosync.conf is that of an earlier machine with the node's name.
+
+    :param listed: the entry's address
+    :param wanted: the address that the node is to have
+    :param own: the address that the node has in its own file, if it has one
+    """
+    return wanted is not None and listed != wanted and own in (None, wanted)
 
 
 def _check_quorum(nodes: Sequence[str], counted: Mapping[str, Sequence[str]], voteless: bool) -> None:
