@@ -52,6 +52,7 @@ from typing import Dict, Iterator, List, Set
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils import _systemctl
 from ..module_utils._unexpected import run_module
 
 # keepalived writes this file even if it was started without systemd.
@@ -104,7 +105,7 @@ def served(conf: str) -> List[str]:
 
 def activity(shown: str, is_configured: bool) -> str:
     """Return "runs", "starts at boot" or "" for keepalived, from ``systemctl show``. Raises ValueError."""
-    state = dict(line.split("=", 1) for line in shown.splitlines() if "=" in line)
+    state = _systemctl.properties(shown)[0]
     if not state.keys() >= {"ActiveState", "UnitFileState"}:
         raise ValueError(f"systemctl show: expected ActiveState and UnitFileState of keepalived, not {shown!r}")
     has_process = read(f"/proc/{read(PID_FILE).strip() or 0}/comm").strip() == "keepalived"

@@ -154,6 +154,7 @@ from typing import Any, Dict, List, Optional, Sequence
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils import _systemctl
 from ..module_utils._program import installed
 from ..module_utils._record.disk import lacks_group_of
 from ..module_utils._record.store import Record, converged, has_user
@@ -162,10 +163,10 @@ from ..module_utils._unexpected import run_module
 APT = Path("/var/lib/apt")
 
 
-def paragraphs(text: str, separator: str) -> List[Dict[str, str]]:
-    """Parse the key-value paragraphs, separated by blank lines, of apt's state files or of ``systemctl show``."""
+def paragraphs(text: str) -> List[Dict[str, str]]:
+    """Parse one of apt's state files, which has paragraphs of `Key: value` lines."""
     return [
-        dict(line.split(separator, 1) for line in paragraph.splitlines() if separator in line)
+        dict(line.split(": ", 1) for line in paragraph.splitlines() if ": " in line)
         for paragraph in text.strip().split("\n\n")
     ]
 
@@ -173,7 +174,7 @@ def paragraphs(text: str, separator: str) -> List[Dict[str, str]]:
 def debian_packages(listed: str, apt: Path) -> List[str]:
     """Return the fully installed packages that are not marked as automatic, which the module apt would not change."""
     file = apt / "extended_states"
-    marks = paragraphs(file.read_text(encoding="utf-8", errors="replace") if file.exists() else "", ": ")
+    marks = paragraphs(file.read_text(encoding="utf-8", errors="replace") if file.exists() else "")
     automatic = {mark.get("Package") for mark in marks if mark.get("Auto-Installed") == "1"}
     installed = {line.split()[0] for line in listed.splitlines() if line.endswith(" ok installed")}
     return sorted(installed - automatic)
@@ -189,7 +190,7 @@ def lists_age(apt: Path, now: float) -> Optional[int]:
 
 def units_in(state: Dict[str, str], units: Sequence[str], shown: str) -> List[str]:
     """Return the units whose properties in the output of ``systemctl show`` equal `state`."""
-    return [unit for unit, found in zip(units, paragraphs(shown, "=")) if found == state]
+    return [unit for unit, found in zip(units, _systemctl.properties(shown)) if found == state]
 
 
 def checksum(path: Path) -> Optional[Dict[str, Any]]:
@@ -260,14 +261,14 @@ def main() -> None:
         lists_age=lists_age(APT, time.time()),
         started=units_in({"ActiveState": "active", "UnitFileState": "enabled"}, units, shown),
         stopped=units_in({"ActiveState": "inactive", "UnitFileState": "disabled"}, units, shown),
-        states={unit: found["ActiveState"] for unit, found in zip(units, paragraphs(shown, "=")) if found},
+        states={unit: found["ActiveState"] for unit, found in zip(units, _systemctl.properties(shown)) if found},
         in_force=set(settings) <= set(sysctl_output.splitlines()),
         checksums={path: checksum(Path(path)) for path in module.params["checksums"]},
         texts=public_texts(module.params["texts"]),
         unreadable=[path for path, user in module.params["readers"].items() if lacks_group_of(user, Path(path))],
         leftovers=leftovers(module.params["unwanted"]),
         programs={path: installed(Path(path), python) for path, python in module.params["programs"].items()},
-        file_states={unit: found.get("UnitFileState", "") for unit, found in zip(units, paragraphs(shown, "="))},
+        file_states={unit: found.get("UnitFileState", "") for unit, found in zip(units, _systemctl.properties(shown))},
         missing_users=[name for name in module.params["users"] if not has_user(name)],
         converged={role: converged(role) for role in module.params["roles"]},
     )

@@ -143,7 +143,7 @@ from typing import Any, Dict, List
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils import _cib
+from ..module_utils import _cib, _systemctl
 from ..module_utils._maintenance import MAINTENANCE_FILE
 from ..module_utils._record import pcs
 from ..module_utils._totem import OPTIONS
@@ -194,7 +194,7 @@ def unknown_options(program: bytes) -> List[str]:
 
 def states(shown: str) -> Dict[str, Dict[str, Any]]:
     """Parse the output of ``systemctl show`` into the state of each of SERVICES. Raises ValueError."""
-    found = [dict(re.findall(r"^(\w+)=(.*)$", block, re.MULTILINE)) for block in shown.strip().split("\n\n")]
+    found = _systemctl.properties(shown)
     if len(found) < len(SERVICES) or not all(state.keys() >= {"ActiveState", "UnitFileState"} for state in found):
         raise ValueError(f"systemctl show: expected ActiveState and UnitFileState of each service, not {shown!r}")
     return {

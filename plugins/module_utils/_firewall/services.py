@@ -6,6 +6,8 @@ import os
 import re
 from typing import Dict, List, Mapping, NamedTuple, Optional, Sequence, Tuple
 
+from .. import _systemctl
+
 SAVED = {
     "netfilter-persistent.service": {4: "/etc/iptables/rules.v4", 6: "/etc/iptables/rules.v6"},
     "iptables.service": {4: "/etc/sysconfig/iptables"},
@@ -31,8 +33,7 @@ class NftCommand(NamedTuple):
 
 def units(output: str) -> Dict[str, Dict[str, str]]:
     """Parse ``systemctl show`` into the properties of each unit, keyed by the unit's real name, not an alias."""
-    found = [dict(line.partition("=")[::2] for line in block.splitlines()) for block in output.split("\n\n")]
-    return {unit["Id"]: unit for unit in found if "Id" in unit}
+    return {unit["Id"]: unit for unit in _systemctl.properties(output) if "Id" in unit}
 
 
 def active(known: Units, unit: str) -> bool:

@@ -14,6 +14,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any, Dict, Optional
 
+from .. import _systemctl
 from . import disk, marks
 
 VERSION = 1
@@ -23,9 +24,12 @@ KINDS = ("files", "directories", "trees", "contents", "blocks", "units", "users"
 
 def unit_state(unit: str) -> Dict[str, bool]:
     """Return whether a unit is enabled, and whether it is active."""
-    shown = disk.check_output("systemctl", "show", "--property=ActiveState,UnitFileState", unit).splitlines()
-    active = {"ActiveState=active", "ActiveState=activating", "ActiveState=reloading"}
-    return {"enabled": "UnitFileState=enabled" in shown, "active": not active.isdisjoint(shown)}
+    shown = disk.check_output("systemctl", "show", "--property=ActiveState,UnitFileState", unit)
+    state = _systemctl.properties(shown)[0]
+    return {
+        "enabled": state.get("UnitFileState") == "enabled",
+        "active": state.get("ActiveState") in ("active", "activating", "reloading"),
+    }
 
 
 def setting(key: str) -> str:

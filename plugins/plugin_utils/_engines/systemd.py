@@ -7,10 +7,13 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Mapping
 
+from ...module_utils import _systemctl
+
 # In seconds: MARGIN is added to a unit's own timeouts, and MAX_TIMEOUT replaces an infinite or longer timeout.
 MARGIN = 10
 MAX_TIMEOUT = 3600
 _SECONDS = {"us": 1e-6, "ms": 1e-3, "s": 1, "min": 60, "h": 3600, "d": 86400, "w": 604800}
+_PROGRAM = re.compile(r"\{ path=(.*?) ; ")
 # Matches the ExecStart of a wrapper unit, which runs no program and only starts and stops other units.
 _NO_PROGRAM = re.compile(r"(/usr)?/bin/true|true")
 # The units behind Debian's wrappers, for a node on which systemd has loaded none of them.
@@ -28,10 +31,11 @@ def command(units: Iterable[str]) -> list[str]:
 def parse(shown: str) -> Units:
     """Return the properties of each unit by each of its names, without ``.service``."""
     units = {}
-    for block in shown.strip().split("\n\n"):
-        properties = dict(line.split("=", 1) for line in block.splitlines() if "=" in line)
+    for assignments in _systemctl.assignments(shown):
+        properties = dict(assignments)
         # systemctl prints one ExecStart line for each command, so collect all of them.
-        if programs := re.findall(r"^ExecStart=\{ path=(.*?) ; ", block, re.MULTILINE):
+        commands = [value for key, value in assignments if key == "ExecStart"]
+        if programs := [found[1] for found in map(_PROGRAM.match, commands) if found]:
             properties["ExecStart"] = "\n".join(programs)
         for name in properties.get("Names", properties.get("Id", "")).split():
             units[name.removesuffix(".service")] = properties
