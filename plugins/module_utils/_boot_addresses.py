@@ -7,22 +7,12 @@ routing, or in a forgotten file does no harm. This runs on the nodes: Python 3.6
 """
 
 import contextlib
-import glob
 import ipaddress
-import os
-import re
 from typing import Collection, Dict, Iterator, Tuple
 
+from . import _managers
 from ._host import Host
-from ._persistence import Run
-
-# Prints `INTERFACE ADDRESS` for each interface or alias that ifupdown brings up at boot.
-_IFUPDOWN = r"""
-systemctl is-enabled --quiet networking || exit
-for name in $(ifquery --list; ifquery --list --allow=hotplug); do
-  ifquery "$name" | sed -n "s/^address: /$name /p"
-done
-"""
+from ._managers import Run
 
 # An address as it is written, and a description of the place.
 _Found = Iterator[Tuple[str, str]]
@@ -41,28 +31,20 @@ def read(host: Host, interfaces: Collection[str], run: Run) -> Dict[str, str]:
 
 
 def _of_networkd(host: Host, interfaces: Collection[str]) -> _Found:
-    for file in (file for name, file in host.network_files.items() if name in interfaces):
-        drop_ins = glob.glob(f"/etc/systemd/network/{glob.escape(os.path.basename(file))}.d/*.conf")
-        for path in (file, *drop_ins):
+    files = [file for name, file in host.network_files.items() if name in interfaces]
+    for file in files:
+        for address, path in _managers.networkd_addresses(file, ["/etc"]):
             is_generated = path.startswith("/run/") and "-netplan-" in path
             place = f"/etc/netplan, from which `netplan generate` writes {path}" if is_generated else path
-            with contextlib.suppress(OSError), open(path, encoding="utf-8", errors="replace") as stream:
-                for address in re.findall(r"(?m)^\s*Address\s*=[ \t]*(\S+)", stream.read()):
-                    yield address, place
+            yield address, place
 
 
 def _of_ifupdown(interfaces: Collection[str], run: Run) -> _Found:
-    for name, address in re.findall(r"(?m)^(\S+) (\S+)$", run(["sh", "-c", _IFUPDOWN])):
+    for name, address in _managers.ifupdown_addresses(run):
         if name.partition(":")[0] in interfaces:
             yield address, f"`iface {name}` of /etc/network/interfaces or interfaces.d"
 
 
 def _of_network_manager(interfaces: Collection[str], run: Run) -> _Found:
-    nmcli = ["nmcli", "--escape", "no", "--get-values"]
-    active = run([*nmcli, "UUID,AUTOCONNECT,DEVICE,FILENAME", "connection", "show", "--active"])
-    for uuid, name, path in re.findall(r"(?m)^([^:\n]+):yes:([^:\n]+):(.*)$", active):
-        # A reboot empties /run, where only netplan writes its profiles again.
-        if name in interfaces and (not path.startswith("/run/") or os.path.basename(path).startswith("netplan-")):
-            addresses = run([*nmcli, "ipv4.addresses,ipv6.addresses", "connection", "show", uuid])
-            for address in re.split(r"[,\n]", addresses):
-                yield address, f"NetworkManager's profile {uuid} (nmcli connection modify)"
+    for address, uuid in _managers.network_manager_static(interfaces, run):
+        yield address, f"NetworkManager's profile {uuid} (nmcli connection modify)"

@@ -15,7 +15,8 @@ from pathlib import Path
 from typing import Any, Dict, FrozenSet, List, Mapping, NamedTuple, Optional, Sequence
 
 from . import _migrations, _persistence
-from ._persistence import Persistence, Run
+from ._managers import Run
+from ._persistence import Persistence
 from ._record.marks import has_mark
 from ._record.store import Record
 

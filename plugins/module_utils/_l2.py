@@ -11,7 +11,7 @@ import json
 from typing import Any, Dict, Iterator, List, Mapping, Optional, Sequence, Tuple
 
 from ._host import Host, NodeError, run_program
-from ._persistence import Run
+from ._managers import Run
 
 # An address with a longer prefix, such as /32, is taken for a VIP. An interface's own address has its subnet's prefix.
 _LONGEST_PREFIX = {"inet": 30, "inet6": 126}

@@ -12,7 +12,7 @@ from typing import Callable, List, NamedTuple, Sequence
 
 from ._host import NodeError, run_program
 from ._instance_metadata import MetadataClient, MetadataError
-from ._persistence import Run
+from ._managers import Run
 
 # Nova labels the config drive in lower case. Tools for FAT may write a label in upper case.
 DRIVES = ("/dev/disk/by-label/config-2", "/dev/disk/by-label/CONFIG-2")

@@ -6,25 +6,14 @@ An address persists if a network manager's configuration has it, or if the last 
 covers the user's own scripts and units. This runs on the nodes: Python 3.6 and the standard library only.
 """
 
-import contextlib
-import glob
-import os
 import re
 import socket
 import struct
-from typing import Callable, Collection, Dict, FrozenSet, Iterator, Mapping, NamedTuple, Sequence, Set, Tuple
+from typing import Collection, Dict, FrozenSet, Iterator, Mapping, NamedTuple, Sequence, Set, Tuple
 
-# Runs a program and returns its output, whatever its exit status. Raises NodeError.
-Run = Callable[[Sequence[str]], str]
+from . import _managers
+from ._managers import IPV4, Run
 
-_ADDRESS = r"\d+(?:\.\d+){3}"
-# Prints the interfaces that ifupdown, network-scripts or dhcpcd configure at boot.
-_LEGACY_MANAGERS = r"""
-ifquery --list; ifquery --list --allow=hotplug
-test -e /etc/init.d/network && systemctl is-enabled --quiet network &&
-  grep -LiE '^ONBOOT=.?no' /etc/sysconfig/network-scripts/ifcfg-* | sed 's/.*ifcfg-//'
-systemctl is-enabled --quiet dhcpcd && ip -oneline -4 address show dynamic | cut -d ' ' -f 2
-"""
 # From the kernel's netlink.h, rtnetlink.h and if_addr.h.
 _NEW_ADDRESS = 20
 _GET_ADDRESS = 22
@@ -55,14 +44,16 @@ def read(run: Run, addresses: Mapping[str, Collection[str]], has_nm: bool, netwo
     :param networkd_status: the output of `networkctl status`, if systemd-networkd runs
     """
     connected = _connected(run) if has_nm else frozenset()
-    managed_interfaces = {"lo", *run(["sh", "-c", _LEGACY_MANAGERS]).split()}
+    managed_interfaces = {"lo", *_managers.legacy_interfaces(run)}
     # nm-cloud-setup makes its temporary profiles again at every boot.
     if connected and run(["systemctl", "is-enabled", "nm-cloud-setup.service"]).strip() == "enabled":
         managed_interfaces |= connected
     unmanaged = {address for name in addresses.keys() - managed_interfaces for address in addresses[name]}
-    unmanaged -= _of_networkd(networkd_status).union(_of_network_manager(run) if connected else ())
+    unmanaged -= _of_networkd(networkd_status)
+    if connected:
+        unmanaged -= set(_managers.network_manager_ipv4(run))
     # oci-utils saves nothing, and gives each of its addresses a rule. Its daemon may have been switched off since.
-    of_oci_utils = re.findall(rf"from ({_ADDRESS}) lookup ort\d", run(["ip", "-4", "rule", "show"]))
+    of_oci_utils = re.findall(rf"from ({IPV4}) lookup ort\d", run(["ip", "-4", "rule", "show"]))
     transient = unmanaged & _added_after_boot(run).union(of_oci_utils)
     shown = run(["ip", "-4", "route", "show", "protocol", "boot"]) if transient else ""
     added = re.findall(r"(?m)^(\S+) via \S+ dev (\S+)", shown)
@@ -75,24 +66,12 @@ def _connected(run: Run) -> FrozenSet[str]:
     return frozenset(re.findall(r"(?m)^(.+):connected$", run(["nmcli", "--get-values", "DEVICE,STATE", "device"])))
 
 
-def _of_network_manager(run: Run) -> Iterator[str]:
-    """Yield the addresses of the active profiles that start at boot, and those in their DHCP leases."""
-    active = run(["nmcli", "--get-values", "UUID,AUTOCONNECT,FILENAME", "connection", "show", "--active"])
-    for uuid, path in re.findall(r"(?m)^([^:\n]+):yes:(.*)$", active):
-        # A reboot empties /run. Netplan then writes its profiles again, and NetworkManager those for plain DHCP.
-        is_saved = not path.startswith("/run/") or os.path.basename(path).startswith("netplan-")
-        fields = "ipv4.addresses,DHCP4" if is_saved else "DHCP4"
-        yield from re.findall(_ADDRESS, run(["nmcli", "--get-values", fields, "connection", "show", uuid]))
-
-
 def _of_networkd(status: str) -> Set[str]:
     """Return the addresses that systemd-networkd has leased, or has in its active files and their drop-ins."""
-    found = set(re.findall(rf"({_ADDRESS}) \(DHCP", status))
+    found = set(re.findall(rf"({IPV4}) \(DHCP", status))
     for file in re.findall(r"Network File: (/\S+)", status):
-        drop_ins = (f"/{top}/systemd/network/{os.path.basename(file)}.d/*.conf" for top in ("etc", "run"))
-        for path in (file, *(path for pattern in drop_ins for path in glob.glob(pattern))):
-            with contextlib.suppress(OSError), open(path, encoding="utf-8", errors="replace") as stream:
-                found.update(re.findall(rf"(?m)^\s*Address\s*=\s*({_ADDRESS})", stream.read()))
+        for written, _path in _managers.networkd_addresses(file, ["/etc", "/run"]):
+            found.update(re.findall(rf"^{IPV4}", written))
     return found
 
 

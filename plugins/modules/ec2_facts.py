@@ -32,45 +32,16 @@ ansible_facts:
   type: dict
 """
 
-import contextlib
-import re
 from ipaddress import IPv4Address, IPv4Network
 from pathlib import Path
-from typing import Any, Callable, Dict, List
+from typing import Any, Callable, Dict
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils import _host, _instance_metadata
+from ..module_utils import _host, _instance_metadata, _managers
 from ..module_utils._unexpected import run_module
 
 _MACS = "network/interfaces/macs/"
-# The configuration files of each network manager, each with a pattern for the lines that assign static addresses.
-_NETWORKD = r"^[ \t]*Address[ \t]*=(.*)"
-_SETTINGS = {
-    # netplan also lists name servers under `addresses`, but without a prefix length.
-    "etc/netplan/*.yaml": r"(?:^[ \t]*-|[\[,])[ \t\"']*([\d.]+)/",
-    "etc/network/interfaces": r"^[ \t]*address[ \t](.*)",
-    "etc/network/interfaces.d/*": r"^[ \t]*address[ \t](.*)",
-    "etc/NetworkManager/system-connections/*": r"^address\d*=([\d.]+)",
-    "etc/sysconfig/network-scripts/ifcfg-*": r"^IPADDR\d*=(.*)",
-    "etc/systemd/network/*.network": _NETWORKD,
-    "etc/systemd/network/*.network.d/*.conf": _NETWORKD,
-    "run/systemd/network/*.network.d/ec2net_alias.conf": _NETWORKD,
-}
-
-
-def address_files(root: Path) -> Dict[IPv4Address, List[str]]:
-    """Return the network files that configure each address."""
-    found: Dict[IPv4Address, List[str]] = {}
-    for pattern, setting in _SETTINGS.items():
-        for path in sorted(root.glob(pattern)):
-            text = ""
-            with contextlib.suppress(OSError):
-                text = re.sub(r"#.*", "", path.read_text(encoding="utf-8", errors="replace"))
-            for address in set(re.findall(r"\d+(?:\.\d+){3}", " ".join(re.findall(setting, text, re.MULTILINE)))):
-                with contextlib.suppress(ValueError):
-                    found.setdefault(IPv4Address(address), []).append(f"/{path.relative_to(root)}")
-    return found
 
 
 def gather(get: Callable[[str], str], host: _host.Host, root: Path = Path("/")) -> Dict[str, Any]:
@@ -104,7 +75,7 @@ def gather(get: Callable[[str], str], host: _host.Host, root: Path = Path("/")) 
         "availabilityDomain": get("placement/availability-zone"),
     }
     fact = _instance_metadata.facts(instance, interfaces, get(f"{_MACS}{macs[0]}/owner-id"), host)
-    files = address_files(root)
+    files = _managers.address_files(root)
     # nm-cloud-setup writes no file.
     if any(root.glob("etc/systemd/system/*.wants/nm-cloud-setup.*")):
         for address in {IPv4Address(each) for addresses in host.addresses.values() for each in addresses}:
