@@ -147,7 +147,8 @@ lint: ruff
 	@tools/bootstrap lint
 	mypy
 	vermin --no-tips --quiet --target=3.6- --violations --eval-annotations agent lab/echo.py \
-	  $(filter-out plugins/modules/aws_%,$(wildcard plugins/modules/[!o]*.py)) plugins/module_utils/_firewall plugins/module_utils/_ping plugins/module_utils/_record $(addprefix plugins/module_utils/_,boot_addresses.py cib.py cib_groups.py cib_simulation.py host.py instance_metadata.py l2.py managers.py migrations.py neighbours.py openstack_server.py peers.py persistence.py program.py redaction.py sealed.py secrets.py systemctl.py unexpected.py unfenced.py)
+	  $(filter-out plugins/modules/aws_%,$(wildcard plugins/modules/[!o]*.py)) \
+	  $(addprefix plugins/module_utils/_,firewall network pacemaker ping record secrets migrations.py peers.py program.py systemctl.py unexpected.py)
 	vermin --no-tips --quiet --target=3.10- --violations --eval-annotations plugins
 	yamllint --strict .
 	ansible-lint --offline

@@ -9,7 +9,7 @@ its section `site` lacks is unknown. The files of releases that kept no record a
 import json
 from typing import Any, Dict, Iterable, List, Mapping
 
-from ._sealed import shown_check
+from ._secrets.sealed import shown_check
 
 # A comment that identifies a corosync.conf from before the role wrote its marker.
 COROSYNC_MARK = "A node that dies silently is given up after token + consensus"

@@ -14,7 +14,7 @@ from typing import Callable, Iterable, Iterator, Optional
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ._redaction import SECRET_NAME, redact, texts_in
+from ._secrets.redaction import SECRET_NAME, redact, texts_in
 
 UNEXPECTED = "Unexpected"
 _COLLECTION = "ansible_collections/cloudvip/ha/"

@@ -38,7 +38,8 @@ from typing import Any, Callable, Dict
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils import _host, _instance_metadata, _managers
+from ..module_utils._network import host as _host
+from ..module_utils._network import instance_metadata, managers
 from ..module_utils._unexpected import run_module
 
 _MACS = "network/interfaces/macs/"
@@ -51,7 +52,7 @@ def gather(get: Callable[[str], str], host: _host.Host, root: Path = Path("/")) 
     macs = [mac for mac in macs if "local-ipv4s" in get(f"{_MACS}{mac}/").split()]
     primary = get("mac")
     if primary not in macs:
-        raise _instance_metadata.MetadataError(
+        raise instance_metadata.MetadataError(
             f"metadata service: {_MACS}{primary}/ has no local-ipv4s: expected an IPv4 address on the primary interface"
         )
     # Device numbers start at 0 on each network card, so they alone do not identify the primary interface.
@@ -74,8 +75,8 @@ def gather(get: Callable[[str], str], host: _host.Host, root: Path = Path("/")) 
         "regionInfo": {"regionIdentifier": get("placement/region"), "realmDomainComponent": get("services/domain")},
         "availabilityDomain": get("placement/availability-zone"),
     }
-    fact = _instance_metadata.facts(instance, interfaces, get(f"{_MACS}{macs[0]}/owner-id"), host)
-    files = _managers.address_files(root)
+    fact = instance_metadata.facts(instance, interfaces, get(f"{_MACS}{macs[0]}/owner-id"), host)
+    files = managers.address_files(root)
     # nm-cloud-setup writes no file.
     if any(root.glob("etc/systemd/system/*.wants/nm-cloud-setup.*")):
         for address in {IPv4Address(each) for addresses in host.addresses.values() for each in addresses}:
@@ -97,12 +98,12 @@ def main() -> None:
     module = AnsibleModule(argument_spec=options, supports_check_mode=True)
     url = module.params["metadata_url"]
     try:
-        token = _instance_metadata.MetadataClient(url, headers={"X-aws-ec2-metadata-token-ttl-seconds": "300"}).get(
+        token = instance_metadata.MetadataClient(url, headers={"X-aws-ec2-metadata-token-ttl-seconds": "300"}).get(
             "api/token", "PUT"
         )
-        service = _instance_metadata.MetadataClient(url, headers={"X-aws-ec2-metadata-token": token})
+        service = instance_metadata.MetadataClient(url, headers={"X-aws-ec2-metadata-token": token})
         fact = gather(lambda path: service.get(f"meta-data/{path}").strip(), _host.read_host())
-    except (_instance_metadata.MetadataError, _host.NodeError) as error:
+    except (instance_metadata.MetadataError, _host.NodeError) as error:
         module.fail_json(msg=str(error))
     except (ValueError, IndexError) as error:
         module.fail_json(msg=f"metadata service: the answer is not understood: {error}")

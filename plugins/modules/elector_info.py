@@ -42,7 +42,7 @@ from typing import List
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils import _host
+from ..module_utils._network import host as _host
 from ..module_utils._unexpected import run_module
 
 _REFUSAL = (

@@ -52,7 +52,7 @@ strangers:
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils import _host, _l2, _neighbours
+from ..module_utils._network import host, l2, neighbours
 from ..module_utils._unexpected import run_module
 
 
@@ -67,13 +67,11 @@ def main() -> None:
         supports_check_mode=True,
     )
     try:
-        targets = _l2.probe_targets(module.params["addresses"], interfaces=module.params["interfaces"])
-    except _host.NodeError as error:
+        targets = l2.probe_targets(module.params["addresses"], interfaces=module.params["interfaces"])
+    except host.NodeError as error:
         module.fail_json(msg=str(error))
         return
-    replies = _neighbours.find_owners(
-        [_neighbours.AddressProbe(*target) for target in targets], module.params["seconds"]
-    )
+    replies = neighbours.find_owners([neighbours.AddressProbe(*target) for target in targets], module.params["seconds"])
     expected = {mac.lower() for mac in module.params["expected"]}
     foreign = {address: sorted(found.answering - expected) for address, found in replies.items()}
     module.exit_json(changed=False, strangers={address: macs for address, macs in foreign.items() if macs})

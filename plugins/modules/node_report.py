@@ -62,8 +62,8 @@ from xml.etree import ElementTree
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._record.disk import local
-from ..module_utils._redaction import redact, redact_values
-from ..module_utils._secrets import secrets_in
+from ..module_utils._secrets.masking import secrets_in
+from ..module_utils._secrets.redaction import redact, redact_values
 from ..module_utils._unexpected import run_module
 
 Output = Dict[str, Any]

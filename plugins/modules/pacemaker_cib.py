@@ -328,7 +328,9 @@ from xml.etree.ElementTree import Element
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils import _cib, _cib_groups, _cib_simulation, _unfenced
+from ..module_utils._pacemaker import cib as _cib
+from ..module_utils._pacemaker import cib_groups, cib_simulation
+from ..module_utils._pacemaker import unfenced as _unfenced
 from ..module_utils._unexpected import run_module
 
 TOOLS = ("cibadmin", "crm_verify", "crm_diff", "crm_mon", "crm_resource", "crm_attribute", "crm_node")
@@ -417,7 +419,7 @@ ARGUMENTS: Dict[str, Any] = {
         "options": {
             "id": {"type": "str", "required": True},
             "path": {"type": "path", "required": True},
-            "events": {"type": "list", "elements": "str", "choices": list(_cib_groups.EVENTS), "required": True},
+            "events": {"type": "list", "elements": "str", "choices": list(cib_groups.EVENTS), "required": True},
         },
     },
     "purge_prefix": {"type": "str"},
@@ -653,13 +655,13 @@ class CibChange:
         """Return the actions by which Pacemaker would interrupt running resources that stay."""
         known = _cib.ids(self._before)
         adopted = {name: node for name, node in self._module.params["running"].items() if name not in known}
-        probed = write(self._module, "probed.xml", _cib.serialise(_cib_simulation.as_if_running(self._after, adopted)))
-        return _cib_groups.interrupted(self._cluster.simulate(probed), self._removed)
+        probed = write(self._module, "probed.xml", _cib.serialise(cib_simulation.as_if_running(self._after, adopted)))
+        return cib_groups.interrupted(self._cluster.simulate(probed), self._removed)
 
     def apply(self, request: _cib.CibRequest) -> str:
         """Patch the live CIB, wait until the cluster has settled, and return the patch."""
         prefix = request.extras.prefix
-        restart_seconds = max(_cib_groups.restart_seconds(cib, prefix) for cib in (self._before, self._after))
+        restart_seconds = max(cib_groups.restart_seconds(cib, prefix) for cib in (self._before, self._after))
         timeout = self._module.params["wait_timeout"] + restart_seconds
         current_file = self._stop_leaving(prefix, timeout)
         patch = self._cluster.difference(current_file, self._new_file)
@@ -678,7 +680,7 @@ class CibChange:
         leaving = {name for name in self._removed if prefix and name.startswith(prefix)}
         if not leaving:
             return self._old_file
-        banned = _cib_groups.with_stopped(self._before, leaving, prefix)
+        banned = cib_groups.with_stopped(self._before, leaving, prefix)
         stopped_file = write(self._module, "stopped.xml", _cib.serialise(banned))
         ban = self._cluster.difference(self._old_file, stopped_file)
         # An interrupted run may have written the ban already, and cibadmin rejects an empty patch.
@@ -777,7 +779,7 @@ def simulate_change(params: Dict[str, Any], cluster: PacemakerClient, old: str, 
     if not protected:
         return
     failover = "maintenance-mode" not in params["properties"]
-    regressions = _cib_simulation.regressions(
+    regressions = cib_simulation.regressions(
         partial(cluster.simulate, old), partial(cluster.simulate, new), protected, failover
     )
     if regressions:
@@ -794,7 +796,7 @@ def simulate_opt_in(module: AnsibleModule, cluster: PacemakerClient, before: Ele
     """
     if str(module.params["properties"].get("symmetric-cluster", True)).lower() != "true":
         ids = [entry["id"] for entry in module.params["last_choices"]]
-        old, new = (_cib.serialise(_cib_simulation.without_constraints(cib, ids)) for cib in (before, after))
+        old, new = (_cib.serialise(cib_simulation.without_constraints(cib, ids)) for cib in (before, after))
         simulate_change(module.params, cluster, write(module, "old.xml", old), write(module, "new.xml", new))
 
 

@@ -143,12 +143,13 @@ from typing import Any, Dict, List
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils import _cib, _systemctl
+from ..module_utils import _systemctl
 from ..module_utils._maintenance import MAINTENANCE_FILE
+from ..module_utils._pacemaker import cib as _cib
+from ..module_utils._pacemaker.totem import OPTIONS
+from ..module_utils._pacemaker.unfenced import unfenced
 from ..module_utils._record import pcs
-from ..module_utils._totem import OPTIONS
 from ..module_utils._unexpected import run_module
-from ..module_utils._unfenced import unfenced
 
 SERVICES = ("pacemaker", "corosync", "corosync-qdevice", "cloudvip-vrrp", "pcsd")
 # The keys to read from corosync-cmapctl. Not all of `totem.`, because a foreign corosync.conf may put its secret key

@@ -43,7 +43,7 @@ from typing import Dict, Iterator, List, Sequence, Tuple
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._host import NodeError, run_program
+from ..module_utils._network.host import NodeError, run_program
 from ..module_utils._unexpected import run_module
 
 _IPV4 = r"(\d+\.\d+\.\d+\.\d+)"

@@ -239,13 +239,14 @@ from typing import Any, Mapping
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils import _boot_addresses, _host, _instance_metadata, _l2, _openstack_server
+from ..module_utils._network import boot_addresses, instance_metadata, l2, openstack_server
+from ..module_utils._network import host as _host
 from ..module_utils._unexpected import run_module
 
 # The defaults for each cloud's metadata service: URL, timeout in seconds, retries and HTTP headers. OpenStack gets no
 # retries, because many of its networks have no such service, and the node has other sources there.
 SERVICES = {
-    "oci": ("http://169.254.169.254/opc/v2", 5.0, 3, _instance_metadata.HEADERS),
+    "oci": ("http://169.254.169.254/opc/v2", 5.0, 3, instance_metadata.HEADERS),
     "openstack": ("http://169.254.169.254/openstack/latest", 3.0, 0, {}),
 }
 
@@ -264,10 +265,10 @@ def main() -> None:
     try:
         host = _host.read_host()
         if cloud == "none":
-            fact = _l2.gather(host)
+            fact = l2.gather(host)
         elif cloud == "openstack":
-            fact = _l2.gather(host, has_ports=True)
-            server = _openstack_server.identify(_metadata(module.params))
+            fact = l2.gather(host, has_ports=True)
+            server = openstack_server.identify(_metadata(module.params))
             fact.update(instance_id=server.instance_id, tenancy_id=server.project_id)
             if server.problems:
                 module.warn(
@@ -275,10 +276,10 @@ def main() -> None:
                     "Its ports can only be found by their addresses."
                 )
         else:
-            fact = _instance_metadata.gather(_metadata(module.params), host)
+            fact = instance_metadata.gather(_metadata(module.params), host)
         own = {each["interface"]: each["private_ip"] for each in fact["vnics"]}
-        static = _boot_addresses.read(host, own, _host.run_program)
-    except (_instance_metadata.MetadataError, _host.NodeError) as error:
+        static = boot_addresses.read(host, own, _host.run_program)
+    except (instance_metadata.MetadataError, _host.NodeError) as error:
         module.fail_json(msg=str(error))
     else:
         claims = _host.claims()
@@ -290,10 +291,10 @@ def main() -> None:
         module.exit_json(changed=False, ansible_facts={"cloudvip_vnic": fact})
 
 
-def _metadata(params: Mapping[str, Any]) -> _instance_metadata.MetadataClient:
+def _metadata(params: Mapping[str, Any]) -> instance_metadata.MetadataClient:
     """Return a client of the cloud's metadata service. The module's options override the cloud's defaults."""
     url, timeout, retries, headers = SERVICES[params["cloud"]]
-    return _instance_metadata.MetadataClient(
+    return instance_metadata.MetadataClient(
         params["metadata_url"] or url,
         timeout if params["timeout"] is None else params["timeout"],
         retries if params["retries"] is None else params["retries"],

@@ -5,8 +5,8 @@ import json
 import re
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils._host import claims, read_config
 from ansible_collections.cloudvip.ha.plugins.module_utils._migrations import IN_MODEL
+from ansible_collections.cloudvip.ha.plugins.module_utils._network.host import claims, read_config
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._run.difference import difference
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._run.entries import Kind
 from cloudvip.base.clock import Clock

@@ -7,7 +7,7 @@ import re
 from fnmatch import fnmatch
 from xml.etree import ElementTree as ET
 
-from ansible_collections.cloudvip.ha.plugins.module_utils import _host
+from ansible_collections.cloudvip.ha.plugins.module_utils._network import host
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines import systemd
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.existing_pacemaker import commands
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.keepalived import transition
@@ -63,4 +63,4 @@ def test_every_file_that_looks_for_a_claim_has_the_name_that_the_agent_writes(tm
 
     assert len(names) >= 5
     assert {re.sub(r"\*|\$\w+|\{.*\}", "main", name) for name in names} == {written}
-    assert fnmatch(f"/run/cloudvip/{written}", _host._CLAIM_FILES)
+    assert fnmatch(f"/run/cloudvip/{written}", host._CLAIM_FILES)

@@ -15,7 +15,7 @@ from ansible.module_utils.basic import AnsibleModule, env_fallback, missing_requ
 from .._authorities import disable_strict_x509
 from .._garbage import collect_rarely
 from .._retry import RetryPolicy
-from .._secrets import without_lines
+from .._secrets.masking import without_lines
 from .compute import ComputeApi
 from .errors import ModuleError
 from .identity import Clients, IdentityApi

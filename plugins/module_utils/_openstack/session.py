@@ -18,7 +18,7 @@ from .._cloud.steps import Converged
 from .._cloud_errors import ModuleError
 from .._garbage import collect_rarely
 from .._retry import RetryPolicy
-from .._secrets import without_lines
+from .._secrets.masking import without_lines
 from .neutron import Neutron
 
 collect_rarely()

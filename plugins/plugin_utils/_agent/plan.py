@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from pathlib import PurePosixPath
 from typing import Any
 
-from ...module_utils._sealed import shown_check
+from ...module_utils._secrets.sealed import shown_check
 from .._base.types import Model
 from .._base.values import switch
 from .._clouds import cloud_name, cloud_of

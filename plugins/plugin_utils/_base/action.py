@@ -23,7 +23,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 from ansible.release import __version__
 
-from ...module_utils._redaction import redact
+from ...module_utils._secrets.redaction import redact
 from ...module_utils._unexpected import UNEXPECTED, describe
 from .paths import ROLES
 from .problems import RefusalError

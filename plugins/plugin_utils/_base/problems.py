@@ -9,7 +9,7 @@ import re
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any
 
-from ...module_utils._secrets import masked, masked_key, may_be_secret
+from ...module_utils._secrets.masking import masked, masked_key, may_be_secret
 from .values import format_value, one_of, parse_collection, quoted, text
 
 # These names become part of cluster resource ids (NCName) and of file names in /run.

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # This plugin util is PRIVATE to the collection.
-"""Seal the commands in a model, and unseal them from the inventory. See module_utils/_sealed.py."""
+"""Seal the commands in a model, and unseal them from the inventory. See module_utils/_secrets/sealed.py."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ import json
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ...module_utils._sealed import SEAL, sealed, sealed_check
+from ...module_utils._secrets.sealed import SEAL, sealed, sealed_check
 from .problems import Problems, RefusalError, read_entries
 from .types import Model
 from .values import command_text

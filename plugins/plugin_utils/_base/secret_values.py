@@ -8,8 +8,8 @@ import contextlib
 import re
 from collections.abc import Mapping
 
-from ...module_utils._redaction import SECRET_NAME
-from ...module_utils._secrets import may_be_secret, secrets_in
+from ...module_utils._secrets.masking import may_be_secret, secrets_in
+from ...module_utils._secrets.redaction import SECRET_NAME
 from .values import parse_collection
 
 # More names of secret variables: Ansible's `*_pass`, keys, and the usual prefix `vault_`.

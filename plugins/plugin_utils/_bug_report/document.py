@@ -9,7 +9,7 @@ from collections.abc import Collection, Iterable, Sequence
 from itertools import accumulate, takewhile
 from typing import NamedTuple
 
-from ...module_utils._redaction import HIDDEN, redact
+from ...module_utils._secrets.redaction import HIDDEN, redact
 from .pseudonyms import Pseudonyms
 
 # Size limits, in characters.

@@ -9,8 +9,8 @@ import json
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ...module_utils._redaction import HIDDEN
-from ...module_utils._secrets import without_secrets
+from ...module_utils._secrets.masking import without_secrets
+from ...module_utils._secrets.redaction import HIDDEN
 from .._base.paths import ROLES
 from .._base.values import parse_collection
 from .._inventory.role_inputs import declared_inputs

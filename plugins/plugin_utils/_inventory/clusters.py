@@ -9,7 +9,7 @@ import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
-from ...module_utils._secrets import masked, masked_key
+from ...module_utils._secrets.masking import masked, masked_key
 from .._base.problems import ModelError, Problems
 
 # Groups that the playbooks create at run time. They are never clusters.

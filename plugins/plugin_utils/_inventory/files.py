@@ -16,7 +16,7 @@ from pathlib import Path
 
 import yaml
 
-from ...module_utils._secrets import without_lines
+from ...module_utils._secrets.masking import without_lines
 from .._base.problems import length_problems
 
 # Subdirectories of an inventory that contain variables, not hosts.

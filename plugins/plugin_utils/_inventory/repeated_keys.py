@@ -9,7 +9,7 @@ from collections.abc import Container, Iterator, Mapping
 
 import yaml
 
-from ...module_utils._secrets import masked_key
+from ...module_utils._secrets.masking import masked_key
 
 # The key, and the lines of its first and its repeated occurrence, counted from 0.
 Repetition = tuple[str, int, int]

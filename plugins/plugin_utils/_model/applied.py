@@ -12,7 +12,7 @@ from collections.abc import Collection, Iterable, Mapping
 from functools import lru_cache
 from typing import Any, cast
 
-from ...module_utils._sealed import shown, shown_check
+from ...module_utils._secrets.sealed import shown, shown_check
 from .._base.types import Model
 
 FORMAT = 1

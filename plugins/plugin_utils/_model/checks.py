@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from typing import Any
 from urllib.parse import urlsplit
 
-from ...module_utils._secrets import masked
+from ...module_utils._secrets.masking import masked
 from .._base.problems import Problems, checked_entry, read_choice, read_entries, read_name, suggest
 from .._base.values import command_text, parse_int, text
 from .commands import check_no_shell

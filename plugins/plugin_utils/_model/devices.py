@@ -8,7 +8,7 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ...module_utils._secrets import masked_key
+from ...module_utils._secrets.masking import masked_key
 from .._base.problems import Problems, check_keys
 from .._base.settings import Settings
 from .._base.values import parse_collection, text

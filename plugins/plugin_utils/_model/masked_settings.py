@@ -11,7 +11,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import PurePosixPath
 from typing import Any
 
-from ...module_utils._secrets import masked
+from ...module_utils._secrets.masking import masked
 from .._base.problems import Problems
 from .._base.settings import TABLE, Settings
 from .._base.types import Model

@@ -11,7 +11,7 @@ from collections.abc import Callable, Collection, Hashable, Mapping
 from dataclasses import replace
 from typing import Any
 
-from ...module_utils._secrets import masked
+from ...module_utils._secrets.masking import masked
 from .._base.problems import Problems, read_choice
 from .._base.settings import TABLE, Settings
 from .._base.values import format_value, parse_int, switch, text

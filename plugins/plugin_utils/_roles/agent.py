@@ -8,7 +8,7 @@ import json
 from collections.abc import Iterator
 from typing import Any
 
-from ...module_utils._host import MODEL_FILE
+from ...module_utils._network.host import MODEL_FILE
 from .._agent import network, plan
 from .._agent.config import agent_config
 from .._agent.generation import known_generations

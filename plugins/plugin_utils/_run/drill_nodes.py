@@ -7,7 +7,7 @@ from __future__ import annotations
 import shlex
 from typing import Any
 
-from ...module_utils import _cib, _cib_groups
+from ...module_utils._pacemaker import cib, cib_groups
 from .._base.action import Action
 from .._base.problems import RefusalError
 from .._engines import systemd
@@ -36,7 +36,7 @@ def _service_seconds(task: Action, plan: dict[str, Any]) -> int:
     if answer["rc"]:
         raise RefusalError(f"{REFUSED}\n- the timeouts of the services are unknown: {answer['stderr']}")
     if plan["has_cib"]:
-        return _cib_groups.restart_seconds(_cib.parse(answer["stdout"]), PREFIX)
+        return cib_groups.restart_seconds(cib.parse(answer["stdout"]), PREFIX)
     timeouts = systemd.timeouts([systemd.parse(answer["stdout"])])
     return sum(sum(timeouts[unit].values()) for unit in plan["services"] if unit in timeouts)
 

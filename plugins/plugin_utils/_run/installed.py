@@ -11,7 +11,7 @@ import json
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from ...module_utils._host import CONFIG_FILE, MODEL_FILE
+from ...module_utils._network.host import CONFIG_FILE, MODEL_FILE
 from .._agent.check_trial import SERVICE_CHECK
 from .._base.action import Action
 

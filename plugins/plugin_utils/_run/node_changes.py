@@ -9,7 +9,7 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Any
 
-from ...module_utils._redaction import HIDDEN, redact
+from ...module_utils._secrets.redaction import HIDDEN, redact
 from .._roles.role import Declaration, Drift, RolePlanner
 
 # If a file gains or loses more lines than this, they are only counted.

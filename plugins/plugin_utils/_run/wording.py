@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
-from ...module_utils._secrets import masked
+from ...module_utils._secrets.masking import masked
 from .._base.settings import TABLE
 from .._base.values import format_value
 from .._model.filters import EVERYONE, PEER_KEYS

@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-from ....module_utils import _unfenced
+from ....module_utils._pacemaker import unfenced
 from ..._base.problems import RefusalError, renamed_cluster
 from ..._base.types import Model
 from . import combined, corosync, new_key, owner
@@ -244,7 +244,7 @@ def _unfenced_nodes(current: Mapping[str, NodeState], addresses: Mapping[str, st
         staying = {node.name for node in _view(state) if addresses.get(node.name) == node.address}
         for node, resources in state.get("unfenced", {}).items():
             if node not in staying:
-                refusals.setdefault(node, f"{_unfenced.refusal(node, resources, member)} Nothing was touched.")
+                refusals.setdefault(node, f"{unfenced.refusal(node, resources, member)} Nothing was touched.")
     return refusals.values()
 
 

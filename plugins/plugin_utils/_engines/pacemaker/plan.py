@@ -8,7 +8,7 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ....module_utils._totem import RELOADED
+from ....module_utils._pacemaker.totem import RELOADED
 from ..._base.problems import RefusalError
 from ..._base.types import Model
 from . import corosync, new_key, out_of_service, votes

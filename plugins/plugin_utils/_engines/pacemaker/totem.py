@@ -10,7 +10,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Mapping
 
-from ....module_utils._totem import OPTIONS, READ_AT_START, SWITCH, Allowed
+from ....module_utils._pacemaker.totem import OPTIONS, READ_AT_START, SWITCH, Allowed
 from ..._base.problems import Problems, read_choice, suggest
 from ..._base.values import parse_collection, parse_int, switch
 

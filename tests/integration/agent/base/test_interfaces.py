@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import json
 
-from ansible_collections.cloudvip.ha.plugins.module_utils._host import tables_by_source
+from ansible_collections.cloudvip.ha.plugins.module_utils._network.host import tables_by_source
 from cloudvip.base.interfaces import (
     VipInterface,
 )

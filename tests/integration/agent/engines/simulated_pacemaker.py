@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import NamedTuple
 from xml.etree.ElementTree import SubElement, fromstring, tostring
 
-from ansible_collections.cloudvip.ha.plugins.module_utils import _cib
+from ansible_collections.cloudvip.ha.plugins.module_utils._pacemaker import cib as _cib
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.resources import pacemaker_resources
 from cloudvip.base.clock import Clock
 from cloudvip.engines.pacemaker import unit as unit_agent

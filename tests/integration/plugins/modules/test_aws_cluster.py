@@ -6,7 +6,7 @@ import re
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils._host import Host
+from ansible_collections.cloudvip.ha.plugins.module_utils._network.host import Host
 from ansible_collections.cloudvip.ha.plugins.modules import ec2_facts
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.config import agent_config
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError

@@ -2,8 +2,8 @@
 """AWS responses with unknown enum values and unusual objects. The contract suite tests missing fields."""
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils._host import Host
-from ansible_collections.cloudvip.ha.plugins.module_utils._instance_metadata import MetadataError
+from ansible_collections.cloudvip.ha.plugins.module_utils._network.host import Host
+from ansible_collections.cloudvip.ha.plugins.module_utils._network.instance_metadata import MetadataError
 from ansible_collections.cloudvip.ha.plugins.modules import ec2_facts
 
 from lab.aws import wire

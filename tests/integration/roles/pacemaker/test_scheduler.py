@@ -5,9 +5,9 @@ import hashlib
 from xml.etree.ElementTree import SubElement, fromstring, tostring
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils import _cib
-from ansible_collections.cloudvip.ha.plugins.module_utils._cib_simulation import holders
-from ansible_collections.cloudvip.ha.plugins.module_utils._unfenced import unfenced
+from ansible_collections.cloudvip.ha.plugins.module_utils._pacemaker import cib as _cib
+from ansible_collections.cloudvip.ha.plugins.module_utils._pacemaker.cib_simulation import holders
+from ansible_collections.cloudvip.ha.plugins.module_utils._pacemaker.unfenced import unfenced
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.resources import (
     no_quorum_policy,
     pacemaker_resources,

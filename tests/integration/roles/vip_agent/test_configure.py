@@ -5,7 +5,7 @@ import json
 import stat
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils._host import read_config
+from ansible_collections.cloudvip.ha.plugins.module_utils._network.host import read_config
 from ansible_collections.cloudvip.ha.plugins.module_utils._record.store import Record
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.sealing import sealed_model
 from cloudvip.core.checks import load

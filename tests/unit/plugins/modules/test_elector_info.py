@@ -7,7 +7,7 @@ import json
 import socket
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils import _host
+from ansible_collections.cloudvip.ha.plugins.module_utils._network import host as _host
 from ansible_collections.cloudvip.ha.plugins.modules import elector_info
 
 from tests.unit.plugins.models import vip_problems

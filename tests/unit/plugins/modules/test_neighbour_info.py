@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils import _l2, _neighbours
+from ansible_collections.cloudvip.ha.plugins.module_utils._network import l2, neighbours
 from ansible_collections.cloudvip.ha.plugins.modules import neighbour_info
 
 from tests.unit.plugins.modules.conftest import Run
@@ -14,11 +14,11 @@ PRINTER, NODE = "02:aa:00:00:00:99", "02:aa:00:00:00:01"
 
 def test_only_unexpected_mac_addresses_are_reported(run: Run, monkeypatch: pytest.MonkeyPatch) -> None:
     heard = {"10.0.0.50": {PRINTER, NODE}, "10.0.0.51": {NODE}, "10.0.0.52": set()}
-    monkeypatch.setattr(_l2, "probe_targets", lambda addresses, **_: [("eth0", NODE, address) for address in addresses])
+    monkeypatch.setattr(l2, "probe_targets", lambda addresses, **_: [("eth0", NODE, address) for address in addresses])
     monkeypatch.setattr(
-        _neighbours,
+        neighbours,
         "find_owners",
-        lambda questions, _seconds: {q.address: _neighbours.ProbeReplies(heard[q.address], set()) for q in questions},
+        lambda questions, _seconds: {q.address: neighbours.ProbeReplies(heard[q.address], set()) for q in questions},
     )
 
     answer = run(neighbour_info.main, addresses=list(heard), expected=[NODE.upper()])

@@ -13,7 +13,7 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils import _cib
+from ansible_collections.cloudvip.ha.plugins.module_utils._pacemaker import cib
 from ansible_collections.cloudvip.ha.plugins.modules import pacemaker_cib
 
 from tests.unit.plugins.modules.conftest import Run
@@ -549,7 +549,7 @@ def test_the_wait_after_adding_or_removing_a_slow_service_is_extended_by_its_sta
         waits.append((timeout, root.find(".//op[@timeout='600s']") is not None, "-INFINITY" in cluster.cib.read_text()))
 
     monkeypatch.setattr(pacemaker_cib.PacemakerClient, "settle", settle)
-    monkeypatch.setattr(_cib, "resource_problems", lambda *_: [])
+    monkeypatch.setattr(cib, "resource_problems", lambda *_: [])
 
     push(run, resources=[RESOURCE, service], purge_prefix="cloudvip.", wait_timeout=7)
     push(run, purge_prefix="cloudvip.", wait_timeout=7)

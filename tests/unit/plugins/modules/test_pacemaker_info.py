@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.cloudvip.ha.plugins.module_utils._totem import OPTIONS
+from ansible_collections.cloudvip.ha.plugins.module_utils._pacemaker.totem import OPTIONS
 from ansible_collections.cloudvip.ha.plugins.modules import pacemaker_info
 
 from tests.unit.plugins.modules.conftest import Run

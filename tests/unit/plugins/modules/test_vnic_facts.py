@@ -7,10 +7,11 @@ import json
 from functools import partial
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils import _host, _instance_metadata, _l2, _openstack_server
+from ansible_collections.cloudvip.ha.plugins.module_utils._network import host as _host
+from ansible_collections.cloudvip.ha.plugins.module_utils._network import instance_metadata, l2, openstack_server
 from ansible_collections.cloudvip.ha.plugins.modules import vnic_facts
 
-from tests.unit.plugins.module_utils.test_l2 import ETH0, HOST
+from tests.unit.plugins.module_utils._network.test_l2 import ETH0, HOST
 from tests.unit.plugins.modules.conftest import Run
 
 
@@ -25,7 +26,7 @@ def host(monkeypatch: pytest.MonkeyPatch) -> None:
 def test_the_module_returns_the_cloudvip_vnic_fact_and_reports_no_change(
     run: Run, monkeypatch: pytest.MonkeyPatch, check: bool
 ) -> None:
-    monkeypatch.setattr(_instance_metadata, "gather", lambda *_: {"region": "r", "vnics": []})
+    monkeypatch.setattr(instance_metadata, "gather", lambda *_: {"region": "r", "vnics": []})
 
     answer = run(vnic_facts.main, check=check)
 
@@ -57,10 +58,10 @@ def test_an_error_while_reading_the_host_fails_the_module_with_the_reason(
 @pytest.fixture
 def server(monkeypatch: pytest.MonkeyPatch) -> None:
     """An OpenStack server with one interface, and without a config drive or firmware."""
-    found = _l2.gather(HOST, lambda argv: json.dumps([ETH0]) if "address" in argv else "")
-    monkeypatch.setattr(_l2, "gather", lambda _host, **_: found)
-    identify = partial(_openstack_server.identify, drives=(), dmi="/nonexistent")
-    monkeypatch.setattr(_openstack_server, "identify", identify)
+    found = l2.gather(HOST, lambda argv: json.dumps([ETH0]) if "address" in argv else "")
+    monkeypatch.setattr(l2, "gather", lambda _host, **_: found)
+    identify = partial(openstack_server.identify, drives=(), dmi="/nonexistent")
+    monkeypatch.setattr(openstack_server, "identify", identify)
 
 
 @pytest.mark.usefixtures("server")
@@ -81,7 +82,7 @@ def test_an_openstack_server_without_a_known_uuid_still_reports_its_interfaces_a
 def test_the_instance_id_of_an_openstack_server_is_its_uuid(
     run: Run, warnings: list[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(_openstack_server, "identify", lambda _: _openstack_server.Server("uuid", "project"))
+    monkeypatch.setattr(openstack_server, "identify", lambda _: openstack_server.Server("uuid", "project"))
 
     answer = run(vnic_facts.main, cloud="openstack", metadata_url="http://127.0.0.1:1")
 

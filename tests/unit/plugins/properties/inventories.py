@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 import yaml
-from ansible_collections.cloudvip.ha.plugins.module_utils._host import read_config
+from ansible_collections.cloudvip.ha.plugins.module_utils._network.host import read_config
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.config import agent_config
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.generation import known_generations
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.site import agent_fingerprint

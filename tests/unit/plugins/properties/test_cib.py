@@ -7,12 +7,12 @@ import contextlib
 import xml.etree.ElementTree as ET
 from typing import Any
 
-from ansible_collections.cloudvip.ha.plugins.module_utils import _cib
+from ansible_collections.cloudvip.ha.plugins.module_utils._pacemaker import cib as _cib
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.resources import pacemaker_resources
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tests.unit.plugins.module_utils.test_cib import CONVERGED, FRESH, MAIN, STATUS, request
+from tests.unit.plugins.module_utils._pacemaker.test_cib import CONVERGED, FRESH, MAIN, STATUS, request
 from tests.unit.plugins.properties.damage import damaged
 
 DUMMY = 'class="ocf" provider="heartbeat" type="Dummy"'

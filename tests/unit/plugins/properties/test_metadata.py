@@ -13,12 +13,12 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils import _host, _instance_metadata, _l2, _openstack_server
+from ansible_collections.cloudvip.ha.plugins.module_utils._network import host, instance_metadata, l2, openstack_server
 from hypothesis import given
 from hypothesis import strategies as st
 
 from tests.unit.plugins.models import vip_review
-from tests.unit.plugins.module_utils.test_instance_metadata import HOST, INSTANCE, MAC, PEM, VNIC
+from tests.unit.plugins.module_utils._network.test_instance_metadata import HOST, INSTANCE, MAC, PEM, VNIC
 from tests.unit.plugins.properties.damage import damaged, mutated
 
 ANSWER = 'HTTP/1.1 200 OK\r\nContent-Length: 11\r\n\r\n{"id": "a"}'
@@ -40,7 +40,7 @@ def judge(fact: dict[str, Any]) -> None:
     vip_review(vips, cluster="web", nodes=["a", "b"], vnics={"a": fact, "b": fact})
 
 
-class Canned(_instance_metadata.MetadataClient):
+class Canned(instance_metadata.MetadataClient):
     """A metadata client that returns these bodies without a network."""
 
     def __init__(self, bodies: dict[str, str]) -> None:
@@ -64,7 +64,7 @@ def service() -> Iterator[SimpleNamespace]:
 
     with socketserver.TCPServer(("127.0.0.1", 0), Handler) as server:
         threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
-        state.client = _instance_metadata.MetadataClient(f"http://127.0.0.1:{server.server_address[1]}", retries=0)
+        state.client = instance_metadata.MetadataClient(f"http://127.0.0.1:{server.server_address[1]}", retries=0)
         yield state
         server.shutdown()
 
@@ -73,7 +73,7 @@ def service() -> Iterator[SimpleNamespace]:
 def test_a_damaged_http_response_gives_a_body_or_a_metadata_error(service: SimpleNamespace, answer: str) -> None:
     service.answer = answer.encode(errors="surrogateescape")
 
-    with contextlib.suppress(_instance_metadata.MetadataError):
+    with contextlib.suppress(instance_metadata.MetadataError):
         service.client.get_json("instance/")
 
 
@@ -88,22 +88,22 @@ def test_damaged_oci_metadata_gives_facts_or_a_metadata_error(
     instance = json.dumps({**INSTANCE, "tenantId": None})
     good = {"instance/": instance, "vnics/": json.dumps([VNIC]), "identity/cert.pem": CERTIFICATE}
 
-    with contextlib.suppress(_instance_metadata.MetadataError):
-        judge(_instance_metadata.gather(Canned({**good, path: data.draw(bodies)}), HOST))
+    with contextlib.suppress(instance_metadata.MetadataError):
+        judge(instance_metadata.gather(Canned({**good, path: data.draw(bodies)}), HOST))
 
 
 @given(printed(SERVER))
 def test_damaged_openstack_metadata_gives_either_an_instance_id_or_problems(body: str) -> None:
-    server = _openstack_server.identify(Canned({"meta_data.json": body}), drives=(), dmi="/nonexistent")
+    server = openstack_server.identify(Canned({"meta_data.json": body}), drives=(), dmi="/nonexistent")
 
     assert bool(server.instance_id) != bool(server.problems)
 
 
 @given(printed(LINKS), st.just(json.dumps(ROUTES)) | printed(ROUTES), printed(RULES))
 def test_damaged_output_of_ip_gives_facts_or_a_node_error(links: str, routes: str, rules: str) -> None:
-    with contextlib.suppress(_host.NodeError):
-        _host.addresses_by_interface(links)
-    with contextlib.suppress(_host.NodeError):
-        _host.tables_by_source(rules)
-    with contextlib.suppress(_host.NodeError):
-        judge(_l2.gather(HOST, lambda argv: routes if "route" in argv else links))
+    with contextlib.suppress(host.NodeError):
+        host.addresses_by_interface(links)
+    with contextlib.suppress(host.NodeError):
+        host.tables_by_source(rules)
+    with contextlib.suppress(host.NodeError):
+        judge(l2.gather(HOST, lambda argv: routes if "route" in argv else links))

@@ -14,7 +14,7 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.cloudvip.ha.plugins.module_utils._sealed import sealed
+from ansible_collections.cloudvip.ha.plugins.module_utils._secrets.sealed import sealed
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.check_trial import (
     packed_code,
     request,

@@ -5,7 +5,7 @@ import copy
 import json
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils import _host
+from ansible_collections.cloudvip.ha.plugins.module_utils._network import host
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.config import agent_config
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.generation import known_generations
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.generations import outdated_nodes
@@ -92,9 +92,9 @@ def test_the_next_config_generation_number_exceeds_one_that_a_node_heard_from_a_
 ):
     (tmp_path / "config.json").write_text(json.dumps(FIRST))
     (tmp_path / "generation.json").write_text(heard)
-    monkeypatch.setattr(_host, "_PEER_GENERATION_FILE", str(tmp_path / "generation.json"))
+    monkeypatch.setattr(host, "_PEER_GENERATION_FILE", str(tmp_path / "generation.json"))
 
-    known = known_generations([{"site": _host.read_config(str(tmp_path / "config.json")).site}, {}])
+    known = known_generations([{"site": host.read_config(str(tmp_path / "config.json")).site}, {}])
 
     assert agent_config(MODEL, "vr1", VNICS, PRIVATE_IPS, OCI, known=known)["generation"]["number"] == number
 

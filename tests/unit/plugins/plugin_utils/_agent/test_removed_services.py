@@ -4,7 +4,7 @@
 import json
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils._host import read_config
+from ansible_collections.cloudvip.ha.plugins.module_utils._network.host import read_config
 from ansible_collections.cloudvip.ha.plugins.module_utils._record.store import Record
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent import network, plan
 

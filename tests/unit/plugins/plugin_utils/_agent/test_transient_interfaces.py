@@ -4,9 +4,9 @@
 import json
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils import _instance_metadata, _l2
-from ansible_collections.cloudvip.ha.plugins.module_utils._host import Host
-from ansible_collections.cloudvip.ha.plugins.module_utils._persistence import Persistence
+from ansible_collections.cloudvip.ha.plugins.module_utils._network import instance_metadata, l2
+from ansible_collections.cloudvip.ha.plugins.module_utils._network.host import Host
+from ansible_collections.cloudvip.ha.plugins.module_utils._network.persistence import Persistence
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent import network
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.bindings import configured_interfaces
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._run.changes import changes
@@ -29,13 +29,13 @@ def fact_of(node, cloud):
     if cloud in ("oci", "aws"):
         keys = ("vnicId", "macAddr", "privateIp", "subnetCidrBlock", "virtualRouterIp")
         entries = [dict(zip(keys, (mac, mac, f"{n}.5", f"{n}.0/24", f"{n}.1"), strict=True)) for mac, _, n in networks]
-        return {"vnics": [_instance_metadata.interface_fact(entry, node) for entry in entries]}
+        return {"vnics": [instance_metadata.interface_fact(entry, node) for entry in entries]}
     address = {"family": "inet", "prefixlen": 24, "scope": "global"}
     links = [
         {"ifname": name, "address": mac, "link_type": "ether", "addr_info": [{**address, "local": f"{n}.5"}]}
         for mac, name, n in networks
     ]
-    return _l2.gather(node, lambda argv: json.dumps(links if "address" in argv else []), cloud == "openstack")
+    return l2.gather(node, lambda argv: json.dumps(links if "address" in argv else []), cloud == "openstack")
 
 
 class Plan:

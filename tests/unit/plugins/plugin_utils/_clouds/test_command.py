@@ -12,7 +12,7 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.res
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._run.changes import site_changes
 
 from tests.unit.plugins.models import installed, vip_model, vip_problems
-from tests.unit.plugins.module_utils.test_l2 import DEFAULT, address, gather, link
+from tests.unit.plugins.module_utils._network.test_l2 import DEFAULT, address, gather, link
 from tests.unit.plugins.plugin_utils._model.test_ordinary_hosts import facts, inputs
 
 SECRET = "s3cr3t-of-the-provider"

@@ -6,7 +6,7 @@ from collections import defaultdict
 from unittest.mock import MagicMock
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils._totem import OPTIONS
+from ansible_collections.cloudvip.ha.plugins.module_utils._pacemaker.totem import OPTIONS
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import Problems, RefusalError
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker import totem
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles.pacemaker import PacemakerPlanner

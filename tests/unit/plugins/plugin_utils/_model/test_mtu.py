@@ -4,7 +4,7 @@
 import json
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils._persistence import Persistence
+from ansible_collections.cloudvip.ha.plugins.module_utils._network.persistence import Persistence
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.bindings import configured_interfaces
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.generation import next_generation
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.link_limits import mtu_problems

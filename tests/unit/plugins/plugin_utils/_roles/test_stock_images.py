@@ -2,7 +2,7 @@
 """The roles on the clouds' stock images: repositories, time sources, the ocid service and fault domains."""
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils._host import left_to_ocid
+from ansible_collections.cloudvip.ha.plugins.module_utils._network.host import left_to_ocid
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.repositories import (
     check_offered,

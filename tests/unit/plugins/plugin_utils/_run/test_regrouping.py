@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils import _host
+from ansible_collections.cloudvip.ha.plugins.module_utils._network import host
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.resources import running_resources
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._run.regrouping import forced_moves
 
@@ -105,7 +105,7 @@ def test_a_node_reports_holding_only_the_vip_groups_that_it_has_completely_taken
     for name, complete in (("main", True), ("edge", False)):
         (tmp_path / f"claimed-{name}.json").write_text(json.dumps({"complete": complete, "vips": [{"address": "a"}]}))
 
-    found = _host.claims(str(tmp_path / "config.json"), str(tmp_path / "claimed-*.json"))
+    found = host.claims(str(tmp_path / "config.json"), str(tmp_path / "claimed-*.json"))
 
     assert found == [{"group": "main", "addresses": ["a"], "virtual_router_id": 1}]
 

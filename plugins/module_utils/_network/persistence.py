@@ -11,8 +11,8 @@ import socket
 import struct
 from typing import Collection, Dict, FrozenSet, Iterator, Mapping, NamedTuple, Sequence, Set, Tuple
 
-from . import _managers
-from ._managers import IPV4, Run
+from . import managers
+from .managers import IPV4, Run
 
 # From the kernel's netlink.h, rtnetlink.h and if_addr.h.
 _NEW_ADDRESS = 20
@@ -44,14 +44,14 @@ def read(run: Run, addresses: Mapping[str, Collection[str]], has_nm: bool, netwo
     :param networkd_status: the output of `networkctl status`, if systemd-networkd runs
     """
     connected = _connected(run) if has_nm else frozenset()
-    managed_interfaces = {"lo", *_managers.legacy_interfaces(run)}
+    managed_interfaces = {"lo", *managers.legacy_interfaces(run)}
     # nm-cloud-setup makes its temporary profiles again at every boot.
     if connected and run(["systemctl", "is-enabled", "nm-cloud-setup.service"]).strip() == "enabled":
         managed_interfaces |= connected
     unmanaged = {address for name in addresses.keys() - managed_interfaces for address in addresses[name]}
     unmanaged -= _of_networkd(networkd_status)
     if connected:
-        unmanaged -= set(_managers.network_manager_ipv4(run))
+        unmanaged -= set(managers.network_manager_ipv4(run))
     # oci-utils saves nothing, and gives each of its addresses a rule. Its daemon may have been switched off since.
     of_oci_utils = re.findall(rf"from ({IPV4}) lookup ort\d", run(["ip", "-4", "rule", "show"]))
     transient = unmanaged & _added_after_boot(run).union(of_oci_utils)
@@ -70,7 +70,7 @@ def _of_networkd(status: str) -> Set[str]:
     """Return the addresses that systemd-networkd has leased, or has in its active files and their drop-ins."""
     found = set(re.findall(rf"({IPV4}) \(DHCP", status))
     for file in re.findall(r"Network File: (/\S+)", status):
-        for written, _path in _managers.networkd_addresses(file, ["/etc", "/run"]):
+        for written, _path in managers.networkd_addresses(file, ["/etc", "/run"]):
             found.update(re.findall(rf"^{IPV4}", written))
     return found
 

@@ -2,7 +2,7 @@
 """Which of a node's addresses a reboot would restore."""
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils import _persistence
+from ansible_collections.cloudvip.ha.plugins.module_utils._network import persistence
 
 OWN = "192.0.2.5"
 DURING_BOOT, LATER = 8.0, 600.0
@@ -19,8 +19,8 @@ def read(monkeypatch):
             known = {"multi-user.target": "20000000\n", **outputs}
             return next((output for part, output in known.items() if part in " ".join(argv)), "")
 
-        monkeypatch.setattr(_persistence, "creation_times", lambda: {OWN: added})
-        return _persistence.read(run, {"ens5": {OWN}}, "DEVICE,STATE" in outputs, networkd)
+        monkeypatch.setattr(persistence, "creation_times", lambda: {OWN: added})
+        return persistence.read(run, {"ens5": {OWN}}, "DEVICE,STATE" in outputs, networkd)
 
     return read
 

@@ -10,7 +10,7 @@ import difflib
 import re
 from typing import Iterator, Mapping, Match
 
-from ._redaction import HIDDEN, SECRET_NAME
+from .redaction import HIDDEN, SECRET_NAME
 
 # The settings that often contain secrets. Only the `agent` of a fence device is harmless; the other settings contain
 # URLs and command lines.

@@ -11,7 +11,8 @@ import re
 import xml.etree.ElementTree as ET
 from typing import Any, Dict, Iterator, List, Mapping, NamedTuple, Optional, Set, Tuple
 
-from . import _cib_groups, _migrations
+from .. import _migrations
+from . import cib_groups
 
 # The configuration of a cluster that has never run.
 EMPTY = "<cib><configuration><crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>"
@@ -82,7 +83,7 @@ class CibRequest(NamedTuple):
     resources: Tuple[Primitive, ...]
     locations: Tuple[LocationConstraint, ...]
     purge_agent: Mapping[str, str]
-    extras: _cib_groups.GroupsAndConstraints
+    extras: cib_groups.GroupsAndConstraints
 
     @classmethod
     def from_params(cls, params: Mapping[str, Any]) -> "CibRequest":
@@ -102,7 +103,7 @@ class CibRequest(NamedTuple):
                 for entry in params["locations"]
             ),
             purge_agent=_agent("purge_agent", params["purge_agent"]) if params["purge_agent"] else {},
-            extras=_cib_groups.GroupsAndConstraints.from_params(params),
+            extras=cib_groups.GroupsAndConstraints.from_params(params),
         )
 
 
@@ -183,8 +184,8 @@ def apply(current: ET.Element, request: CibRequest) -> ET.Element:
     for resource_id in _purged(root, request):
         _drop_resource(resources, constraints, resource_id)
     for name in ids(current) - ids(root):
-        _cib_groups.remove_references(configuration, name)
-    _cib_groups.put(configuration, resources, constraints, request.extras, {each.id for each in request.resources})
+        cib_groups.remove_references(configuration, name)
+    cib_groups.put(configuration, resources, constraints, request.extras, {each.id for each in request.resources})
     for location in request.locations:
         _put_location(constraints, location)
     return root
@@ -283,7 +284,7 @@ def _purged(root: ET.Element, request: CibRequest) -> Set[str]:
     }
     requested = {resource.id for resource in request.resources}
     resources = root.find("configuration/resources")
-    ours = [] if resources is None else _cib_groups.purged_by_prefix(resources, request.extras, requested)
+    ours = [] if resources is None else cib_groups.purged_by_prefix(resources, request.extras, requested)
     return (found - requested) | set(ours)
 
 
@@ -328,7 +329,7 @@ def _lines(root: ET.Element, request: CibRequest) -> Iterator[str]:
     for name, value in sorted(_pairs(defaults).items()):
         if name in request.resource_defaults:
             yield f"resource default {name}={value}"
-    yield from _cib_groups.diff_lines(root, request.extras)
+    yield from cib_groups.diff_lines(root, request.extras)
     named = {resource.id for resource in request.resources} | _purged(root, request)
     named |= {group.id for group in request.extras.groups}
     for primitive in root.iterfind("configuration/resources//primitive"):

@@ -8,9 +8,9 @@ from collections.abc import Sequence
 from typing import Any
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils import _host, _l2
+from ansible_collections.cloudvip.ha.plugins.module_utils._network import host, l2
 
-HOST = _host.Host({}, {}, {}, {}, [], {}, frozenset(), {}, "eth0", frozenset(), frozenset())
+HOST = host.Host({}, {}, {}, {}, [], {}, frozenset(), {}, "eth0", frozenset(), frozenset())
 
 
 def address(local: str, prefix: int, **values: Any) -> dict[str, Any]:
@@ -38,7 +38,7 @@ def gather(*links: dict[str, Any], routes: Sequence[dict[str, Any]] = (DEFAULT,)
             )
         return json.dumps([LOOPBACK, {}, *links])
 
-    return _l2.gather(HOST._replace(vips=["10.0.0.50"]), run, **more)
+    return l2.gather(HOST._replace(vips=["10.0.0.50"]), run, **more)
 
 
 def test_the_interface_with_the_default_route_comes_first() -> None:
@@ -83,7 +83,7 @@ def test_a_node_without_a_default_route_is_accepted_and_has_no_router() -> None:
 
 
 def test_a_node_without_an_ipv4_address_is_an_error() -> None:
-    with pytest.raises(_host.NodeError, match="no interface has an IPv4 address"):
+    with pytest.raises(host.NodeError, match="no interface has an IPv4 address"):
         gather(link("eth0", "02:aa:00:00:00:01"))
 
 
@@ -91,20 +91,20 @@ def test_an_address_is_probed_on_the_interface_of_its_subnet() -> None:
     def run(_argv: Sequence[str]) -> str:
         return json.dumps([LOOPBACK, ETH0, ETH1])
 
-    assert _l2.probe_targets(["10.1.0.50", "2001:db8::50", "192.0.2.1"], run) == [
+    assert l2.probe_targets(["10.1.0.50", "2001:db8::50", "192.0.2.1"], run) == [
         ("eth0", "02:aa:00:00:00:01", "2001:db8::50", "2001:db8::11"),
         ("eth1", "02:aa:00:00:00:02", "10.1.0.50", "10.1.0.11"),
     ]
 
 
 def test_a_vip_outside_all_subnets_is_arp_probed_on_the_interface_configured_for_it() -> None:
-    found = _l2.probe_targets(["192.0.2.1"], lambda _: json.dumps([ETH0, ETH1]), {"192.0.2.1": "eth1"})
+    found = l2.probe_targets(["192.0.2.1"], lambda _: json.dumps([ETH0, ETH1]), {"192.0.2.1": "eth1"})
 
     assert found == [("eth1", "02:aa:00:00:00:02", "192.0.2.1", "0.0.0.0")]
 
 
 def test_malformed_output_of_ip_is_an_error() -> None:
-    with pytest.raises(_host.NodeError, match="the output of ip is not understood"):
+    with pytest.raises(host.NodeError, match="the output of ip is not understood"):
         gather(link("eth0", "02:aa:00:00:00:01", address("10.0.0", 24)))
 
 

@@ -10,9 +10,9 @@ import os
 import uuid
 from typing import Callable, List, NamedTuple, Sequence
 
-from ._host import NodeError, run_program
-from ._instance_metadata import MetadataClient, MetadataError
-from ._managers import Run
+from .host import NodeError, run_program
+from .instance_metadata import MetadataClient, MetadataError
+from .managers import Run
 
 # Nova labels the config drive in lower case. Tools for FAT may write a label in upper case.
 DRIVES = ("/dev/disk/by-label/config-2", "/dev/disk/by-label/CONFIG-2")

@@ -8,10 +8,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils import _cib, _cib_groups
-from ansible_collections.cloudvip.ha.plugins.module_utils._cib_groups import interrupted
+from ansible_collections.cloudvip.ha.plugins.module_utils._pacemaker import cib, cib_groups
+from ansible_collections.cloudvip.ha.plugins.module_utils._pacemaker.cib_groups import interrupted
 
-CONVERGED = (Path(__file__).parents[1] / "cluster" / "converged.xml").read_text()
+CONVERGED = (Path(__file__).parents[2] / "cluster" / "converged.xml").read_text()
 SERVICES = "cloudvip.services.main"
 
 
@@ -33,9 +33,9 @@ def tied(to: str) -> dict[str, Any]:
     }
 
 
-def request(*members: str, alone: tuple[str, ...] = (), **more: Any) -> _cib.CibRequest:
+def request(*members: str, alone: tuple[str, ...] = (), **more: Any) -> cib.CibRequest:
     ids = [f"cloudvip.service.{name}" for name in members]
-    return _cib.CibRequest.from_params(
+    return cib.CibRequest.from_params(
         {
             "properties": {},
             "resource_defaults": {},
@@ -50,9 +50,9 @@ def request(*members: str, alone: tuple[str, ...] = (), **more: Any) -> _cib.Cib
     )
 
 
-def after(xml: str | ET.Element, wanted: _cib.CibRequest) -> ET.Element:
-    root = _cib.apply(_cib.parse(xml) if isinstance(xml, str) else xml, wanted)
-    assert _cib.serialise(_cib.apply(root, wanted)) == _cib.serialise(root)
+def after(xml: str | ET.Element, wanted: cib.CibRequest) -> ET.Element:
+    root = cib.apply(cib.parse(xml) if isinstance(xml, str) else xml, wanted)
+    assert cib.serialise(cib.apply(root, wanted)) == cib.serialise(root)
     return root
 
 
@@ -108,10 +108,10 @@ def test_our_pacemaker_alert_is_added_and_removed_without_touching_other_alerts(
 
 
 def test_a_removed_service_is_waited_for_until_it_has_stopped() -> None:
-    status = (Path(__file__).parents[1] / "cluster" / "status.xml").read_text()
+    status = (Path(__file__).parents[2] / "cluster" / "status.xml").read_text()
     status = status.replace('id="cloudvip-main" resource_agent="ocf:cloudvip:vips"', 'id="cloudvip.service.db"')
 
-    assert _cib.resource_problems(status, request()) == [
+    assert cib.resource_problems(status, request()) == [
         "resource 'cloudvip.service.db' has been removed, but is still active"
     ]
 
@@ -144,14 +144,14 @@ def test_services_to_remove_are_first_stopped_in_order_in_a_resource_group_banne
     before = after(CONVERGED, everything)
     removed = [name for name in ("data", "db", "web") if name not in kept]
 
-    stopping = _cib_groups.with_stopped(before, _cib.ids(before) - _cib.ids(after(before, wanted)), "cloudvip.")
+    stopping = cib_groups.with_stopped(before, cib.ids(before) - cib.ids(after(before, wanted)), "cloudvip.")
 
     assert members(stopping) == {"cloudvip.leaving": removed, **({SERVICES: list(kept)} if kept else {})}
     assert stopping.find(".//rsc_location[@rsc='cloudvip.leaving']/rule").get("score") == "-INFINITY"
     assert (stopping.find(f".//rsc_order[@then='{SERVICES}']") is not None) == bool(kept)
     # After an interruption, the next run finishes the removal or undoes it.
-    repeated = _cib_groups.with_stopped(stopping, {f"cloudvip.service.{name}" for name in removed}, "cloudvip.")
-    assert _cib.serialise(repeated) == _cib.serialise(stopping)
+    repeated = cib_groups.with_stopped(stopping, {f"cloudvip.service.{name}" for name in removed}, "cloudvip.")
+    assert cib.serialise(repeated) == cib.serialise(stopping)
     for then in (wanted, everything):
         assert members(after(stopping, then)) == members(after(before, then))
-        assert "leaving" not in _cib.serialise(after(stopping, then))
+        assert "leaving" not in cib.serialise(after(stopping, then))

@@ -4,7 +4,7 @@
 import xml.etree.ElementTree as ET
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils._cib_simulation import as_if_running, regressions
+from ansible_collections.cloudvip.ha.plugins.module_utils._pacemaker.cib_simulation import as_if_running, regressions
 
 # The output format of Pacemaker 2.1 and 3.0, and that of Pacemaker 2.0.
 FORMS = (

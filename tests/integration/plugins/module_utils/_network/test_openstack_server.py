@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.unit.plugins.module_utils.test_openstack_server import NOBODY, PROJECT, UUID, dmi, drive, identify
+from tests.unit.plugins.module_utils._network.test_openstack_server import NOBODY, PROJECT, UUID, dmi, drive, identify
 
 __all__ = ["dmi", "drive"]
 

@@ -4,7 +4,7 @@
 import json
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils._redaction import redact
+from ansible_collections.cloudvip.ha.plugins.module_utils._secrets.redaction import redact
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.secret_values import secret_values
 from hypothesis import given
 from hypothesis import strategies as st

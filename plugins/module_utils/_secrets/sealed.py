@@ -10,8 +10,8 @@ the inventory. Runs on nodes too.
 import re
 from typing import Any, Dict, Mapping
 
-from ._redaction import HIDDEN
-from ._secrets import masked
+from .masking import masked
+from .redaction import HIDDEN
 
 SEAL = re.compile(r" #sealed-(?:check|service|test)-[a-z0-9-]+")
 

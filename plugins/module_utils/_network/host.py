@@ -14,11 +14,12 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any, Dict, FrozenSet, List, Mapping, NamedTuple, Optional, Sequence
 
-from . import _migrations, _persistence
-from ._managers import Run
-from ._persistence import Persistence
-from ._record.marks import has_mark
-from ._record.store import Record
+from .. import _migrations
+from .._record.marks import has_mark
+from .._record.store import Record
+from . import persistence as _persistence
+from .managers import Run
+from .persistence import Persistence
 
 CONFIG_FILE = "/etc/cloudvip/config.json"
 MODEL_FILE = "/etc/cloudvip/model.json"

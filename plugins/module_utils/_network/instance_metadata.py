@@ -17,7 +17,7 @@ import urllib.request
 from types import MappingProxyType
 from typing import Any, Callable, Dict, List, Mapping, Sequence
 
-from ._host import Host
+from .host import Host
 
 # Version 2 of the service refuses requests without this header, because a forged request cannot set it.
 HEADERS = MappingProxyType({"Authorization": "Bearer Oracle"})

@@ -8,9 +8,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils import _cib
+from ansible_collections.cloudvip.ha.plugins.module_utils._pacemaker import cib
 
-DATA = Path(__file__).parents[1] / "cluster"
+DATA = Path(__file__).parents[2] / "cluster"
 FRESH = (DATA / "fresh.xml").read_text()
 CONVERGED = (DATA / "converged.xml").read_text()
 STATUS = (DATA / "status.xml").read_text()
@@ -35,21 +35,21 @@ PREFERS = {
 }
 
 
-def request(**params: Any) -> _cib.CibRequest:
-    return _cib.CibRequest.from_params(
+def request(**params: Any) -> cib.CibRequest:
+    return cib.CibRequest.from_params(
         {"properties": {}, "resource_defaults": {}, "resources": [], "locations": [], "purge_agent": None, **params}
     )
 
 
 def applied(xml: str, **params: Any) -> ET.Element:
-    return _cib.apply(_cib.parse(xml), request(**params))
+    return cib.apply(cib.parse(xml), request(**params))
 
 
 def absent(resource_id: str) -> dict[str, Any]:
     return {**MAIN, "id": resource_id, "state": "absent", "agent": None}
 
 
-@pytest.mark.parametrize("xml", [FRESH, CONVERGED, _cib.EMPTY])
+@pytest.mark.parametrize("xml", [FRESH, CONVERGED, cib.EMPTY])
 def test_applying_the_same_request_twice_changes_nothing(xml: str) -> None:
     wanted = request(
         properties={"stonith-enabled": False},
@@ -58,21 +58,21 @@ def test_applying_the_same_request_twice_changes_nothing(xml: str) -> None:
         locations=[PREFERS],
     )
 
-    once = _cib.apply(_cib.parse(xml), wanted)
+    once = cib.apply(cib.parse(xml), wanted)
 
-    assert _cib.serialise(once) != _cib.serialise(_cib.parse(xml))
-    assert _cib.serialise(_cib.apply(once, wanted)) == _cib.serialise(once)
+    assert cib.serialise(once) != cib.serialise(cib.parse(xml))
+    assert cib.serialise(cib.apply(once, wanted)) == cib.serialise(once)
 
 
 def test_a_converged_cluster_is_left_alone() -> None:
     wanted = {"properties": {"stonith-enabled": False}, "resources": [MAIN], "locations": [PREFERS]}
 
-    assert _cib.serialise(applied(CONVERGED, **wanted)) == _cib.serialise(_cib.parse(CONVERGED))
+    assert cib.serialise(applied(CONVERGED, **wanted)) == cib.serialise(cib.parse(CONVERGED))
 
 
 def test_a_new_resource_has_the_same_xml_that_pcs_creates() -> None:
     (primitive,) = applied(FRESH, resources=[MAIN], locations=[PREFERS]).iterfind(".//primitive")
-    known = _cib.parse(CONVERGED).find(".//primitive[@id='cloudvip-main']")
+    known = cib.parse(CONVERGED).find(".//primitive[@id='cloudvip-main']")
     assert known is not None
     meta = known.find("meta_attributes")
     assert meta is not None
@@ -175,7 +175,7 @@ RENAMED = {**MAIN, "id": "cloudvip-web", "params": {"group": "web"}}
 
 
 def test_the_cib_summary_for_the_diff_includes_the_resources_that_will_be_purged() -> None:
-    text = _cib.describe(_cib.parse(CONVERGED), request(resources=[RENAMED], purge_agent=VIPS))
+    text = cib.describe(cib.parse(CONVERGED), request(resources=[RENAMED], purge_agent=VIPS))
 
     assert text.splitlines()[0] == "resource cloudvip-main ocf:cloudvip:vips"
     assert text.splitlines()[-1] == "rsc_colocation id=together rsc=theirs score=INFINITY with-rsc=cloudvip-main"
@@ -186,19 +186,19 @@ def test_removing_a_missing_resource_or_constraint_changes_nothing() -> None:
 
     root = applied(CONVERGED, resources=[absent("never")], locations=[gone])
 
-    assert _cib.serialise(root) == _cib.serialise(_cib.parse(CONVERGED))
+    assert cib.serialise(root) == cib.serialise(cib.parse(CONVERGED))
 
 
 def test_a_resource_id_that_exists_with_another_agent_is_refused() -> None:
-    with pytest.raises(_cib.CibError, match=r"resource 'theirs' exists with .*Dummy.*: expected .*vips"):
+    with pytest.raises(cib.CibError, match=r"resource 'theirs' exists with .*Dummy.*: expected .*vips"):
         applied(CONVERGED, resources=[{**MAIN, "id": "theirs"}])
 
 
 @pytest.mark.parametrize("agent", ["ocf:vips", "ocf::vips", "vips"])
 def test_an_agent_name_without_class_provider_and_type_is_refused(agent: str) -> None:
-    with pytest.raises(_cib.CibError, match=f"agent of resource 'cloudvip-main' = '{agent}'"):
+    with pytest.raises(cib.CibError, match=f"agent of resource 'cloudvip-main' = '{agent}'"):
         request(resources=[{**MAIN, "agent": agent}])
-    with pytest.raises(_cib.CibError, match=f"purge_agent = '{agent}': expected class:provider:type"):
+    with pytest.raises(cib.CibError, match=f"purge_agent = '{agent}': expected class:provider:type"):
         request(purge_agent=agent)
 
 
@@ -212,14 +212,14 @@ def test_an_agent_name_without_class_provider_and_type_is_refused(agent: str) ->
     ],
 )
 def test_text_that_is_not_a_cib_is_refused(xml: str, problem: str) -> None:
-    with pytest.raises(_cib.CibError, match=problem):
-        _cib.parse(xml)
+    with pytest.raises(cib.CibError, match=problem):
+        cib.parse(xml)
 
 
 def test_the_cib_summary_for_the_diff_has_only_the_requested_properties_resources_and_their_constraints() -> None:
     wanted = request(properties={"stonith-enabled": False}, resources=[MAIN], locations=[PREFERS])
 
-    text = _cib.describe(_cib.parse(CONVERGED), wanted)
+    text = cib.describe(cib.parse(CONVERGED), wanted)
 
     assert text.splitlines() == [
         "property stonith-enabled=false",
@@ -251,7 +251,7 @@ def test_a_missing_coordinator_quorum_or_node_is_reported_as_a_membership_proble
 ) -> None:
     assert old in STATUS
 
-    (found,) = _cib.membership_problems(STATUS.replace(old, new), ["vr1", "vr2"])
+    (found,) = cib.membership_problems(STATUS.replace(old, new), ["vr1", "vr2"])
 
     assert problem in found
 
@@ -266,7 +266,7 @@ def test_a_missing_coordinator_quorum_or_node_is_reported_as_a_membership_proble
     ],
 )
 def test_a_resource_that_is_not_started_on_exactly_one_node_is_reported(old: str, new: str) -> None:
-    (found,) = _cib.resource_problems(STATUS.replace(old, new), request(resources=[MAIN]))
+    (found,) = cib.resource_problems(STATUS.replace(old, new), request(resources=[MAIN]))
 
     assert found.startswith("resource 'cloudvip-main' is not started on exactly one node")
     assert new.replace('"', "") in found
@@ -277,39 +277,39 @@ def test_the_problems_of_a_stopped_resource_include_its_failed_operations() -> N
     told = f"<failures>{failure}</failures><status code"
     status = STATUS.replace('role="Started"', 'role="Stopped"').replace("<status code", told)
 
-    assert _cib.resource_problems(status, request(resources=[MAIN]))[1] == (
+    assert cib.resource_problems(status, request(resources=[MAIN]))[1] == (
         "failed operation cloudvip-main_start_0 on node 'vr1': no token"
     )
 
 
 def test_a_missing_resource_and_a_removed_one_that_is_still_active_are_reported() -> None:
-    assert _cib.resource_problems(STATUS, request(resources=[{**MAIN, "id": "new"}])) == [
+    assert cib.resource_problems(STATUS, request(resources=[{**MAIN, "id": "new"}])) == [
         "resource 'new' is not known to the cluster"
     ]
-    assert _cib.resource_problems(STATUS, request(resources=[absent("cloudvip-main")])) == [
+    assert cib.resource_problems(STATUS, request(resources=[absent("cloudvip-main")])) == [
         "resource 'cloudvip-main' has been removed, but is still active"
     ]
-    assert _cib.resource_problems(STATUS, request(resources=[absent("never")])) == []
-    assert _cib.resource_problems(STATUS, request(purge_agent=VIPS)) == [
+    assert cib.resource_problems(STATUS, request(resources=[absent("never")])) == []
+    assert cib.resource_problems(STATUS, request(purge_agent=VIPS)) == [
         "resource 'cloudvip-main' has been removed, but is still active"
     ]
-    assert _cib.resource_problems(STATUS.replace('active="true"', 'active="false"'), request(purge_agent=VIPS)) == []
+    assert cib.resource_problems(STATUS.replace('active="true"', 'active="false"'), request(purge_agent=VIPS)) == []
 
 
 def test_maintenance_mode_gives_one_warning_and_none_for_each_unmanaged_resource() -> None:
     options = '<cluster_options stonith-enabled="false" maintenance-mode="{}"/></summary>'
     on, off = (STATUS.replace("</summary>", options.format(mode)) for mode in ("true", "false"))
 
-    (told,) = _cib.maintenance_warnings(on.replace('managed="true"', 'managed="false"'), request(resources=[MAIN]))
+    (told,) = cib.maintenance_warnings(on.replace('managed="true"', 'managed="false"'), request(resources=[MAIN]))
 
     assert told.startswith("the cluster is in maintenance mode")
     assert "crm_attribute --name maintenance-mode --delete" in told
-    assert _cib.maintenance_warnings(off, request(resources=[MAIN])) == []
+    assert cib.maintenance_warnings(off, request(resources=[MAIN])) == []
 
 
 def test_a_status_that_is_not_xml_is_refused() -> None:
-    with pytest.raises(_cib.CibError, match="status is not XML"):
-        _cib.membership_problems("Connection failed", [])
+    with pytest.raises(cib.CibError, match="status is not XML"):
+        cib.membership_problems("Connection failed", [])
 
 
 @pytest.mark.parametrize(("value", "found"), [("true", ["n1"]), ("on", ["n1"]), ("YES", ["n1"]), ("off", [])])
@@ -317,14 +317,12 @@ def test_the_maintenance_attribute_accepts_pacemakers_boolean_spellings(value: s
     attributes = f'<instance_attributes><nvpair name="maintenance" value="{value}"/></instance_attributes>'
     state = f'<node_state uname="n1"><transient_attributes>{attributes}</transient_attributes></node_state>'
 
-    assert (
-        _cib.in_maintenance(_cib.parse(_cib.EMPTY.replace("<status/>", f"<status>{state}</status>")), ["n1"]) == found
-    )
+    assert cib.in_maintenance(cib.parse(cib.EMPTY.replace("<status/>", f"<status>{state}</status>")), ["n1"]) == found
 
 
 def properties_after(existing: dict[str, str], wanted: dict[str, object]) -> dict[str | None, str | None]:
     """Return the cluster's properties after the request, without dc-version."""
-    before = _cib.serialise(applied(_cib.EMPTY, properties=existing))
+    before = cib.serialise(applied(cib.EMPTY, properties=existing))
     pairs = applied(before, properties=wanted).iterfind("configuration/crm_config/*/nvpair")
     return {pair.get("name"): pair.get("value") for pair in pairs if pair.get("name") != "dc-version"}
 
@@ -359,7 +357,7 @@ def test_a_node_whose_probe_found_our_resource_agent_not_installed_is_probed_aga
     history = f'<lrm_resource id="vips" provider="{provider}">{probe}</lrm_resource>'
     root = ET.fromstring(f'<cib><status><node_state uname="n1" crmd="online">{history}</node_state></status></cib>')
 
-    assert _cib.failed_probes(root) == found
+    assert cib.failed_probes(root) == found
 
 
 @pytest.mark.parametrize(("code", "is_removed"), [("0", True), ("1", False)])
@@ -371,7 +369,7 @@ def test_a_probe_that_found_the_vip_resource_already_running_is_cleared_from_the
         for name in ("last", "last_failure")
     )
     resource = f'<lrm_resource provider="cloudvip" type="vips">{entries}</lrm_resource>'
-    root = _cib.parse(f"<cib><configuration/><status><node_state>{resource}</node_state></status></cib>")
+    root = cib.parse(f"<cib><configuration/><status><node_state>{resource}</node_state></status></cib>")
 
-    assert _cib.remove_adoption_entries(root) is is_removed
+    assert cib.remove_adoption_entries(root) is is_removed
     assert len(root.findall(".//lrm_rsc_op")) == 2 - is_removed

@@ -6,10 +6,10 @@ import time
 from pathlib import Path
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils import _persistence
+from ansible_collections.cloudvip.ha.plugins.module_utils._network import persistence
 
 from lab.fabric import ns
-from tests.unit.plugins.module_utils.test_persistence import OWN
+from tests.unit.plugins.module_utils._network.test_persistence import OWN
 
 
 @pytest.mark.root
@@ -21,7 +21,7 @@ def test_an_addresses_creation_time_is_on_the_monotonic_clock_that_systemd_uses(
     ) as node:
         node.stdout.readline()
         with ns.enter(Path(f"/proc/{node.pid}/ns/net")):
-            times = _persistence.creation_times()
+            times = persistence.creation_times()
 
     assert times.keys() == {"127.0.0.1", OWN}
     assert before - 1 < times[OWN] < time.monotonic() + 1

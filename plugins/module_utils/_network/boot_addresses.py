@@ -10,9 +10,9 @@ import contextlib
 import ipaddress
 from typing import Collection, Dict, Iterator, Tuple
 
-from . import _managers
-from ._host import Host
-from ._managers import Run
+from . import managers
+from .host import Host
+from .managers import Run
 
 # An address as it is written, and a description of the place.
 _Found = Iterator[Tuple[str, str]]
@@ -33,18 +33,18 @@ def read(host: Host, interfaces: Collection[str], run: Run) -> Dict[str, str]:
 def _of_networkd(host: Host, interfaces: Collection[str]) -> _Found:
     files = [file for name, file in host.network_files.items() if name in interfaces]
     for file in files:
-        for address, path in _managers.networkd_addresses(file, ["/etc"]):
+        for address, path in managers.networkd_addresses(file, ["/etc"]):
             is_generated = path.startswith("/run/") and "-netplan-" in path
             place = f"/etc/netplan, from which `netplan generate` writes {path}" if is_generated else path
             yield address, place
 
 
 def _of_ifupdown(interfaces: Collection[str], run: Run) -> _Found:
-    for name, address in _managers.ifupdown_addresses(run):
+    for name, address in managers.ifupdown_addresses(run):
         if name.partition(":")[0] in interfaces:
             yield address, f"`iface {name}` of /etc/network/interfaces or interfaces.d"
 
 
 def _of_network_manager(interfaces: Collection[str], run: Run) -> _Found:
-    for address, uuid in _managers.network_manager_static(interfaces, run):
+    for address, uuid in managers.network_manager_static(interfaces, run):
         yield address, f"NetworkManager's profile {uuid} (nmcli connection modify)"

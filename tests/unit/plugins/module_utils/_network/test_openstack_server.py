@@ -9,9 +9,9 @@ from collections.abc import Sequence
 from pathlib import Path
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils import _instance_metadata, _openstack_server
-from ansible_collections.cloudvip.ha.plugins.module_utils._host import run_program
-from ansible_collections.cloudvip.ha.plugins.module_utils._openstack_server import Server
+from ansible_collections.cloudvip.ha.plugins.module_utils._network import instance_metadata, openstack_server
+from ansible_collections.cloudvip.ha.plugins.module_utils._network.host import run_program
+from ansible_collections.cloudvip.ha.plugins.module_utils._network.openstack_server import Server
 
 from tests.unit.plugins.module_utils.conftest import Service
 
@@ -36,9 +36,9 @@ def nothing(_argv: Sequence[str]) -> str:
 
 
 def identify(url: str, drive: Path | None = None, dmi: Path | None = None) -> Server:
-    metadata = _instance_metadata.MetadataClient(url, timeout=2, retries=0, headers={})
+    metadata = instance_metadata.MetadataClient(url, timeout=2, retries=0, headers={})
     run = run_program if drive else nothing
-    return _openstack_server.identify(metadata, run, [str(drive)] if drive else [], str(dmi))
+    return openstack_server.identify(metadata, run, [str(drive)] if drive else [], str(dmi))
 
 
 def test_the_server_uuid_from_the_metadata_service_takes_precedence_over_the_one_from_dmi(

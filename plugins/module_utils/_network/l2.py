@@ -10,8 +10,8 @@ import ipaddress
 import json
 from typing import Any, Dict, Iterator, List, Mapping, Optional, Sequence, Tuple
 
-from ._host import Host, NodeError, run_program
-from ._managers import Run
+from .host import Host, NodeError, run_program
+from .managers import Run
 
 # An address with a longer prefix, such as /32, is taken for a VIP. An interface's own address has its subnet's prefix.
 _LONGEST_PREFIX = {"inet": 30, "inet6": 126}

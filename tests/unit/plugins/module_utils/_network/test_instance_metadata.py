@@ -11,7 +11,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils import _host, _instance_metadata
+from ansible_collections.cloudvip.ha.plugins.module_utils._network import host as _host
+from ansible_collections.cloudvip.ha.plugins.module_utils._network import instance_metadata
 
 from tests.unit.omissions import Omission, Tap
 from tests.unit.plugins.module_utils.conftest import Service
@@ -34,11 +35,9 @@ MAC = "02:00:17:aa:bb:cc"
 PEM = "-----BEGIN CERTIFICATE-----\n{}\n-----END CERTIFICATE-----\n"
 
 
-def client(service: Service, pauses: list[float] | None = None, retries: int = 3) -> _instance_metadata.MetadataClient:
+def client(service: Service, pauses: list[float] | None = None, retries: int = 3) -> instance_metadata.MetadataClient:
     waited: list[float] = [] if pauses is None else pauses
-    return _instance_metadata.MetadataClient(
-        f"{service.origin}/opc/v2", timeout=2, retries=retries, sleep=waited.append
-    )
+    return instance_metadata.MetadataClient(f"{service.origin}/opc/v2", timeout=2, retries=retries, sleep=waited.append)
 
 
 def test_a_request_has_the_imds_v2_authorization_header_and_uses_no_proxy(
@@ -66,7 +65,7 @@ def test_metadata_requests_are_retried_a_limited_number_of_times_and_the_last_er
 ) -> None:
     pauses: list[float] = []
 
-    with pytest.raises(_instance_metadata.MetadataError, match=r"GET http://127.0.0.1:\d+/opc/v2/x: HTTP status 404"):
+    with pytest.raises(instance_metadata.MetadataError, match=r"GET http://127.0.0.1:\d+/opc/v2/x: HTTP status 404"):
         client(service, pauses, retries=2).get("x")
 
     assert len(service.asked) == 3
@@ -77,7 +76,7 @@ def test_a_401_is_not_retried(service: Service) -> None:
     service.bodies["/opc/v2/x"] = "answer"
     service.failures = [401]
 
-    with pytest.raises(_instance_metadata.MetadataError, match="HTTP status 401"):
+    with pytest.raises(instance_metadata.MetadataError, match="HTTP status 401"):
         client(service).get("x")
 
     assert len(service.asked) == 1
@@ -102,7 +101,7 @@ HOST = _host.Host(
 def gather(service: Service, instance: dict[str, Any]) -> dict[str, Any]:
     service.bodies["/opc/v2/instance/"] = json.dumps(instance)
     service.bodies["/opc/v2/vnics/"] = json.dumps([VNIC])
-    return _instance_metadata.gather(client(service), HOST)
+    return instance_metadata.gather(client(service), HOST)
 
 
 def test_the_gathered_fact_has_all_fields_of_the_instance_and_its_vnics(service: Service) -> None:
@@ -152,8 +151,8 @@ def test_the_tenancy_is_read_from_the_certificate_if_the_instance_metadata_lacks
     "certificate", ["", PEM.format("abc"), PEM.format(base64.b64encode(b"opc-instance:ocid1.instance.a").decode())]
 )
 def test_a_certificate_without_a_tenancy_is_an_error(certificate: str) -> None:
-    with pytest.raises(_instance_metadata.MetadataError, match="names no tenancy"):
-        _instance_metadata.tenancy_of(certificate)
+    with pytest.raises(instance_metadata.MetadataError, match="names no tenancy"):
+        instance_metadata.tenancy_of(certificate)
 
 
 @pytest.mark.parametrize(
@@ -167,15 +166,15 @@ def test_a_certificate_without_a_tenancy_is_an_error(certificate: str) -> None:
 def test_a_vnic_without_ipv4_is_left_out(shape: dict[str, Any]) -> None:
     other = {"vnicId": "ocid1.vnic.six", "macAddr": "02:00:17:00:00:66", **shape}
 
-    found = _instance_metadata.facts(INSTANCE, [VNIC, other], "t", HOST)["vnics"]
+    found = instance_metadata.facts(INSTANCE, [VNIC, other], "t", HOST)["vnics"]
 
     assert [vnic["vnic_id"] for vnic in found] == ["ocid1.vnic.a"]
 
 
 @pytest.mark.parametrize("value", [[], {"id": 1}, 7])
 def test_a_vnic_id_that_is_not_text_is_reported(value) -> None:
-    with pytest.raises(_instance_metadata.MetadataError, match="'vnicId' of vnics/ has the wrong type"):
-        _instance_metadata.facts(INSTANCE, [{**VNIC, "vnicId": value}], "t", HOST)
+    with pytest.raises(instance_metadata.MetadataError, match="'vnicId' of vnics/ has the wrong type"):
+        instance_metadata.facts(INSTANCE, [{**VNIC, "vnicId": value}], "t", HOST)
 
 
 @pytest.mark.parametrize("form", ["absent", "null"])
@@ -183,14 +182,14 @@ def test_each_missing_metadata_field_is_either_reported_or_irrelevant_to_a_failo
     def read(tap: Tap) -> dict[str, Any]:
         bodies = {"instance/": INSTANCE, "vnics/": [VNIC]}
         instance, vnics = (tap.watch(path, tap.edit(path, copy.deepcopy(body))) for path, body in bodies.items())
-        return {**_instance_metadata.facts(instance, vnics, "t", HOST), "availability_domain": None}
+        return {**instance_metadata.facts(instance, vnics, "t", HOST), "availability_domain": None}
 
     recording, refusals = Tap(), {}
     complete = read(recording)
     for call, path in recording.read:
         try:
             assert read(Tap(Omission(call, path, form))) == complete, path
-        except _instance_metadata.MetadataError as error:
+        except instance_metadata.MetadataError as error:
             refusals[f"metadata service: the answer for {call} lacks {path[-1]!r}"] = str(error)
 
     assert refusals
@@ -226,7 +225,7 @@ def test_only_interfaces_with_their_hardware_mac_address_are_listed_as_having_a_
 
 def vnic(host: _host.Host) -> dict[str, Any]:
     """Return the fact of the only VNIC on the given host."""
-    found: dict[str, Any] = _instance_metadata.facts(INSTANCE, [VNIC], "t", host)["vnics"][0]
+    found: dict[str, Any] = instance_metadata.facts(INSTANCE, [VNIC], "t", host)["vnics"][0]
     return found
 
 
@@ -430,7 +429,7 @@ def test_the_network_file_of_each_interface_is_parsed_from_networkctl(text: str)
 def test_only_active_network_managers_are_listed_and_queried(
     tmp_path: Path, monkeypatch, networkd: str, managers: list[str], files: dict[str, str]
 ) -> None:
-    monkeypatch.setattr(f"{_host.__package__}._persistence.read", lambda *_: HOST.persistence)
+    monkeypatch.setattr(f"{_host.__package__}.persistence.read", lambda *_: HOST.persistence)
     said = {
         "ip -json -4 address show": ADDRESSES,
         "ip -json -4 rule show": RULES,
@@ -469,8 +468,8 @@ def test_without_model_json_the_installed_health_checks_are_read_and_a_missing_o
 def test_metadata_with_an_unexpected_structure_is_an_error(service: Service, instance: Any, vnics: Any) -> None:
     service.bodies = {"/opc/v2/instance/": json.dumps(instance), "/opc/v2/vnics/": json.dumps(vnics)}
 
-    with pytest.raises(_instance_metadata.MetadataError, match="the answer is not understood"):
-        _instance_metadata.gather(client(service), HOST)
+    with pytest.raises(instance_metadata.MetadataError, match="the answer is not understood"):
+        instance_metadata.gather(client(service), HOST)
 
 
 @pytest.mark.parametrize("length", [100, 10**18, 10**20])
@@ -478,7 +477,7 @@ def test_a_truncated_response_is_retried(service: Service, monkeypatch: pytest.M
     service.bodies["/opc/v2/x"] = "answer"
     monkeypatch.setattr(BaseHTTPRequestHandler, "version_string", lambda _: f"lab\r\nContent-Length: {length}")
 
-    with pytest.raises(_instance_metadata.MetadataError, match="the answer is not understood"):
+    with pytest.raises(instance_metadata.MetadataError, match="the answer is not understood"):
         client(service, retries=1).get("x")
 
     assert len(service.asked) == 2
@@ -502,7 +501,7 @@ def test_a_truncated_response_is_retried(service: Service, monkeypatch: pytest.M
     ],
 )
 def test_a_subnets_blocks_are_read_from_lists_and_the_text_null_means_none(answer, expected) -> None:
-    (found,) = _instance_metadata.facts(INSTANCE, [{**VNIC, **answer}], "t", HOST)["vnics"]
+    (found,) = instance_metadata.facts(INSTANCE, [{**VNIC, **answer}], "t", HOST)["vnics"]
 
     assert found["subnet_cidr"] == "192.0.2.0/24"
     assert (found["ipv6_subnet_cidr"], found["ipv6_virtual_router_ip"], found.get("further_cidrs")) == expected

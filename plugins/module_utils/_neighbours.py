@@ -1,1 +1,0 @@
-../../agent/cloudvip/clouds/l2/neighbours.py

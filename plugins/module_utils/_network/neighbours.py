@@ -1,0 +1,1 @@
+../../../agent/cloudvip/clouds/l2/neighbours.py
