@@ -22,7 +22,7 @@
   any_errors_fatal: true
   tasks:
     - name: Validate the maintenance variables
-      cloudvip.ha.operation:
+      cloudvip.ha.maintenance_plan:
         step: read_maintenance
         nodes: "{{ ansible_play_hosts_all }}"
       register: maintenance_request
@@ -47,7 +47,7 @@
           become: true
 
         - name: Refuse a node that the cluster cannot spare, or whose agent is too old
-          cloudvip.ha.operation:
+          cloudvip.ha.maintenance_plan:
             step: plan_maintenance
             nodes: "{{ cloudvip_nodes | intersect(ansible_play_hosts) }}"
             answers: maintenance_status

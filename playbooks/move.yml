@@ -34,8 +34,7 @@
       run_once: true
       block:
         - name: Plan the move, and refuse an unsafe one
-          cloudvip.ha.operation:
-            step: plan_move
+          cloudvip.ha.move_plan:
             nodes: "{{ ansible_play_hosts_all }}"
             answers: move_status
             group: "{{ move_group | default('') }}"

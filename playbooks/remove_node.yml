@@ -57,7 +57,7 @@
       become: true
 
     - name: Plan the removal, and refuse an unsafe one
-      cloudvip.ha.operation:
+      cloudvip.ha.removal_plan:
         step: plan_removal
         node: "{{ cloudvip_removed_node }}"
         cluster: "{{ cloudvip_cluster }}"
@@ -118,7 +118,7 @@
     handover_reason: remove_node.yml
   tasks:
     - name: Build the model of a cluster of one node without VIPs
-      cloudvip.ha.operation:
+      cloudvip.ha.removal_plan:
         step: model_of_leaving
         model: "{{ hostvars[cloudvip_nodes | first].node_built_model }}"
       register: remove_leaving

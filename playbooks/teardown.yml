@@ -12,7 +12,7 @@
       ansible.builtin.import_tasks: tasks/inventory.yml
 
     - name: List the clusters, and read the command line's answer
-      cloudvip.ha.operation:
+      cloudvip.ha.teardown_plan:
         step: choose_teardown
         nodes: "{{ ansible_play_hosts_all }}"
       register: teardown_clusters
@@ -105,7 +105,7 @@
 
     # The run holds the lock, so no other run changes the cluster between the question and the answer.
     - name: List the items that the teardown will delete on the nodes and in the cloud
-      cloudvip.ha.operation:
+      cloudvip.ha.teardown_plan:
         step: plan_teardown
         model: "{{ cloudvip_model }}"
         nodes: "{{ cloudvip_present_nodes }}"
@@ -181,7 +181,7 @@
       ansible.builtin.import_tasks: tasks/skip_failed_clusters.yml
 
     - name: Summarize the items that remain after the teardown
-      cloudvip.ha.operation:
+      cloudvip.ha.teardown_plan:
         step: summarise_teardown
         nodes: "{{ cloudvip_nodes }}"
         results: uninstall_leftovers

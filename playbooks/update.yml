@@ -62,7 +62,7 @@
       register: update_status
 
     - name: Plan the update, or refuse a cluster that cannot spare a node
-      cloudvip.ha.operation:
+      cloudvip.ha.update_plan:
         step: plan_update
         cluster: "{{ cloudvip_cluster }}"
         nodes: "{{ cloudvip_present_nodes }}"
@@ -124,7 +124,7 @@
         lock_state: released
 
     - name: Summarize the update
-      cloudvip.ha.operation:
+      cloudvip.ha.update_plan:
         step: summarise_update
         nodes: "{{ update_planned.order }}"
         results: update_done

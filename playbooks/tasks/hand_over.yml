@@ -3,7 +3,7 @@
 # which they leave service) and `handover_reason` (the maintenance reason). Registers `handover_planned`, which has the commands that return the node
 # to service.
 - name: Plan the commands that take the node out of service and return it
-  cloudvip.ha.operation:
+  cloudvip.ha.handover:
     step: plan_handover
     order: "{{ handover_order }}"
     reason: "{{ handover_reason }}"

@@ -12,7 +12,7 @@
     loop_var: handover_node
 
 - name: Check the handover's progress, and pause or time out if it is incomplete
-  cloudvip.ha.operation:
+  cloudvip.ha.handover:
     step: await_handover
     before: "{{ handover_planned.groups }}"
     seen: "{{ handover_polls.results }}"

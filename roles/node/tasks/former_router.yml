@@ -6,8 +6,7 @@
   register: __node_recorded
 
 - name: Former_router | Find out whether the node's owner needs forwarding
-  cloudvip.ha.operation:
-    step: plan_former_router
+  cloudvip.ha.former_router:
     model: "{{ __node_later_model }}"
     before: "{{ __node_recorded.former_settings }}"
   register: __node_former_router

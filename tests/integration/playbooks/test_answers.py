@@ -13,9 +13,12 @@ pytestmark = pytest.mark.ansible
 ANSWERS = {"cloudvip_teardown": "web", "cloudvip_removed_node": "a", "move_force": True}
 INVENTORY = {"web": {"hosts": {"a": None}, "vars": {**ANSWERS, "cloudvip_cluster": "web", "cloudvip_nodes": ["a"]}}}
 CALLS = {
-    "teardown": {"step": "choose_teardown"},
-    "removal": {"step": "plan_removal", "node": "a", "cluster": "web", "present": ["a"], "answers": "status"},
-    "move": {"step": "plan_move", "force": True, "answers": "status"},
+    "teardown": ("teardown_plan", {"step": "choose_teardown"}),
+    "removal": (
+        "removal_plan",
+        {"step": "plan_removal", "node": "a", "cluster": "web", "present": ["a"], "answers": "status"},
+    ),
+    "move": ("move_plan", {"force": True, "answers": "status"}),
 }
 
 
@@ -26,8 +29,8 @@ def test_only_the_command_line_confirms_a_teardown_names_a_node_to_remove_or_for
     tasks = [
         {"set_fact": {"status": {"answer": {"unreachable": True}}}},
         *(
-            {"cloudvip.ha.operation": {**arguments, "nodes": ["a"]}, "register": name, "ignore_errors": True}
-            for name, arguments in CALLS.items()
+            {f"cloudvip.ha.{action}": {**arguments, "nodes": ["a"]}, "register": name, "ignore_errors": True}
+            for name, (action, arguments) in CALLS.items()
         ),
         {"debug": {"msg": "confirmed: {{ teardown.is_confirmed }}"}},
     ]
