@@ -35,7 +35,8 @@ def rendered(entries: Iterable[Mapping[str, Any]], render: Callable[..., str]) -
     """
     found = Files([], [])
     for entry in entries:
-        is_wanted, applies = switch(entry.get("wanted", True)), switch(entry.get("when", True))
+        is_wanted = switch(entry.get("wanted", True))
+        applies = switch(entry.get("when", True))
         needed = {"src", "dest"} if is_wanted else {"dest"}
         if not needed <= set(entry) <= set(_KEYS) or None in (is_wanted, applies):
             raise RefusalError(f"files: {dict(entry)}: expected src and dest, and perhaps mode, wanted and when")

@@ -10,6 +10,7 @@ from typing import Any
 from .._agent.network import taken_over
 from .._base.settings import TABLE
 from .._base.types import Model
+from .._clouds import cloud_of
 from .._engines import engine_of
 from .._model.absence import is_same_machine
 from .._model.applied import applied_model
@@ -52,6 +53,15 @@ def site_changes(model: Model, nodes: Mapping[str, Data], program: str) -> list[
             lines.append(f"{name} has the program of another version of this playbook")
     found = _differences(model, [nodes[name] for name in model["nodes"]])
     return list(dict.fromkeys([*lines, *(line_of(change) for change in found if _needs_site(change))]))
+
+
+def only_customers_differ(model: Model, nodes: Mapping[str, Data]) -> bool:
+    """Return whether the model has changes, and all concern networks or routes that no failover has to move."""
+    has_fixed_routes = not cloud_of(model).routes_addresses
+    found = list(_differences(model, nodes.values()))
+    return bool(found) and all(
+        change.entry.kind is Kind.NETWORK or (change.key == "routes" and has_fixed_routes) for change in found
+    )
 
 
 def _needs_site(change: Change) -> bool:

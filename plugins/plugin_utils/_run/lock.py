@@ -78,7 +78,9 @@ class PlaybookRun(NamedTuple):
     @classmethod
     def of(cls, pid: int) -> PlaybookRun:
         """Return the run that has the process ID `pid` on this controller."""
-        host, namespace, user = socket.gethostname(), "", str(os.getuid())
+        host = socket.gethostname()
+        namespace = ""
+        user = str(os.getuid())
         # Only Linux has a boot ID and PID namespaces.
         with suppress(OSError):
             namespace = Path("/proc/sys/kernel/random/boot_id").read_text() + os.readlink("/proc/self/ns/pid")
@@ -112,7 +114,9 @@ class Lease:
             and contains the node's boot ID; its mtime is the last renewal. All receipts of a cluster are in one
             directory
         """
-        self._command, self._own, self._receipt = command, own, receipt
+        self._command = command
+        self._own = own
+        self._receipt = receipt
 
     def is_taken(self) -> bool:
         """Return whether the run has taken the lease and not released it."""

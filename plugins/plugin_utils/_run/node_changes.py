@@ -53,8 +53,10 @@ def _as_list(dest: str | list[str]) -> list[str]:
 
 def changed_lines(path: str, before: str, after: str) -> Iterator[str]:
     """Yield the settings that leave a configuration file, and those that enter it."""
-    old, new = _settings(before), _settings(after)
-    removed, added = list(map(_without_secret, (old - new).elements())), list((new - old).elements())
+    old = _settings(before)
+    new = _settings(after)
+    removed = list(map(_without_secret, (old - new).elements()))
+    added = list((new - old).elements())
     for verb, where, lines in (("remove", f"from {path}", removed), ("add", f"to {path}", added)):
         if len(lines) > _MAX_LINES:
             yield f"{verb} {len(lines)} lines {where}"

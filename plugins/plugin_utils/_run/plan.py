@@ -17,7 +17,7 @@ from .._inventory.inputs import facts_of
 from .._reports.nodes import vip_unsettled
 from .._reports.statuses import ClusterStatuses
 from .._reports.verdict import judge
-from .changes import changes, site_changes
+from .changes import changes, only_customers_differ, site_changes
 from .survey import PREPARING, Survey, roles_of
 
 
@@ -25,13 +25,18 @@ def plan_run(task: Action) -> dict[str, Any]:
     """Plan the run for all clusters. Call it once, when each node has the result of `survey_node` in `__run_survey`.
 
     Return the `roles` to run on each node of a cluster that needs changes, the nodes that take the `short_path`
-    because only VIPs differ, those that are `losing_zones` of firewalld, and each cluster's `inventory_changes`
-    and `node_changes`. Absent nodes, and all nodes of a cluster with a failed node, get no roles.
-    If no cluster is left, the task counts as skipped.
+    because only VIPs differ, those among them whose engine has nothing to do (`only_routing`), those that are
+    `losing_zones` of firewalld, and each cluster's `inventory_changes` and `node_changes`. Absent nodes, and all
+    nodes of a cluster with a failed node, get no roles. If no cluster is left, the task counts as skipped.
     """
     short_path: list[str] = []
+    only_routing: list[str] = []
     losing_zones: list[str] = []
-    work, in_inventory, on_nodes, warnings, seen = {}, {}, {}, [], set[str]()
+    work = {}
+    in_inventory = {}
+    on_nodes = {}
+    warnings = []
+    seen = set[str]()
     for host in task.variables["ansible_play_hosts"]:
         if host in seen:
             continue
@@ -54,11 +59,21 @@ def plan_run(task: Action) -> dict[str, Any]:
             losing_zones += [node for node, fact in facts.items() if loses_zones(model, node, fact)]
             if only_vips_differ(model, surveys, facts_of(model["nodes"], task.hostvars, {})):
                 short_path += nodes
+                if _is_engine_settled(model, surveys, facts) and only_customers_differ(model, facts):
+                    only_routing += nodes
     listed = {"inventory_changes": in_inventory, "node_changes": on_nodes}
-    plan = {"roles": work, "short_path": short_path, "losing_zones": losing_zones, **listed}
+    paths = {"short_path": short_path, "only_routing": only_routing, "losing_zones": losing_zones}
+    plan = {"roles": work, **paths, **listed}
     if not seen:
         return {**plan, "skipped": True}
     return {**plan, "warnings": warnings} if warnings else plan
+
+
+def _is_engine_settled(model: Model, surveys: Mapping[str, Survey], facts: Mapping[str, Mapping[str, Any]]) -> bool:
+    """Return whether the engine has no drift, and serves exactly the model's VIPs. An interrupted run leaves less."""
+    claimed = {address for fact in facts.values() for claim in fact.get("claims", ()) for address in claim["addresses"]}
+    wanted = {vip["address"] for group in model["groups"] for vip in group["vips"]}
+    return claimed == wanted and not any(model["engine"] in survey["work"] for survey in surveys.values())
 
 
 def _with_nodes(surveys: Mapping[str, Survey]) -> list[str]:
@@ -75,7 +90,8 @@ def list_changes(task: Action, *, plan: dict[str, Any]) -> dict[str, Any]:
 
     :param plan: the result of the step `choose`
     """
-    lines, clusters = [], dict[str, list[str]]()
+    lines = []
+    clusters = dict[str, list[str]]()
     for host in task.variables["ansible_play_hosts_all"]:
         if not any(host in nodes for nodes in clusters.values()):
             clusters.setdefault(*nodes_of(host, task.hostvars, task.variables["groups"]))

@@ -168,7 +168,8 @@ def entry_points(model: Model, known: Mapping[str, str]) -> list[dict[str, Any]]
 
     :param known: each node's address, as stored on the cluster's first node by the previous run
     """
-    cloud, found = cloud_of(model), []
+    cloud = cloud_of(model)
+    found = []
     if cloud.checks_removal and model["addresses"] != known:
         # The nodes have changed, so check early that they are the cluster's machines. The cloud's role does so in every
         # run, but only after fence agents are installed, new PODs attached and a leaving node removed.

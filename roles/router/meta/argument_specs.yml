@@ -20,6 +20,12 @@ argument_specs:
       router_model:
         description: The cluster's model, which the role P(cloudvip.ha.node#role) builds.
         type: dict
+  apply:
+    short_description: Apply the routes and the nftables table of the agent's configuration
+    description:
+      - It is the last step of C(main), and is enough on a router whose services are set up.
+    author: The cloudvip authors
+    version_added: "0.10.0"
   close:
     short_description: Stop forwarding traffic that needs SNAT or isolation
     description:

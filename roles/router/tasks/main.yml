@@ -10,8 +10,4 @@
   when: __router_plan.drift.found
 
 - name: Apply the customer routes and the nftables table
-  ansible.builtin.command:
-    argv: [/usr/sbin/cloudvip, router, apply]
-  register: __router_applied
-  changed_when: __router_applied.stdout | length > 0
-  when: not ansible_check_mode
+  ansible.builtin.import_tasks: apply.yml

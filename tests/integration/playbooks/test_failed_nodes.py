@@ -25,7 +25,12 @@ VARIABLES = {
     "aws_completed_model": {},
     "cloudvip_model": {"engine": "keepalived", "has_routes": True},
     "__cloudvip_cloud": {"role": "aws", "routes_addresses": True, "switches": []},
-    "__run_plan": {"roles": {node: ["firewall"] for node in ("a", "b", "d")}, "short_path": [], "losing_zones": []},
+    "__run_plan": {
+        "roles": {node: ["firewall"] for node in ("a", "b", "d")},
+        "only_routing": [],
+        "short_path": [],
+        "losing_zones": [],
+    },
     "__run_refusals": {"stopping": [], "entry_points": [{"role": "pacemaker", "entry": "devices"}]},
     "vip_agent_failures": [],
     "ansible_facts": {"cloudvip_vnic": {}},

@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.site import agent_fingerprint
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._run.changes import changes
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._run.changes import changes, only_customers_differ
 
 from tests.unit.plugins.models import installed
 from tests.unit.plugins.properties.inventories import Nodes, inventory
@@ -89,6 +89,22 @@ def test_a_change_is_listed_once_with_its_old_and_its_new_value(nodes, before, a
     nodes.apply(before)
 
     assert nodes.changes(after) == said
+
+
+@pytest.mark.parametrize(
+    ("wanted", "is_expected"),
+    [
+        (routers(CUSTOMER, {"name": "new", "destination": "172.17.0.0/24"}), True),
+        (routers(CUSTOMER | {"inbound": []}), True),
+        (routers(CUSTOMER), False),
+        (routers(CUSTOMER | {"inbound": []}, group="other") + "cloudvip_forwarding: routed", False),
+        (routers(CUSTOMER | {"inbound": []}, ports=[{"port": 80, "from": "0.0.0.0/0"}]), False),
+    ],
+)
+def test_the_engine_is_left_alone_only_if_all_changes_concern_customers(nodes, wanted, is_expected):
+    nodes.apply(routers(CUSTOMER))
+
+    assert only_customers_differ(nodes.plan(wanted), nodes.facts) is is_expected
 
 
 def test_what_is_removed_or_opened_comes_before_what_is_added(nodes):
