@@ -27,7 +27,9 @@ class TieBreaker(abc.ABC):
 
     def expiry_reason(self) -> str:
         """Return a reason if this node's turn has expired, for example during a stall, or else an empty string."""
-        return "" if self._clock.uptime() < self._end else "this node was too slow to use its turn"
+        return (
+            "" if self._clock.uptime() < self._end else "this node was too slow to use its turn to fence the other node"
+        )
 
     @abc.abstractmethod
     def release(self, deadline: Deadline) -> None:

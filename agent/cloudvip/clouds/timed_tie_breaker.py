@@ -49,7 +49,10 @@ class TimedTieBreaker(TieBreaker):
         if not (self._is_first and waited < self._prompt_seconds):
             second = self._power.response_time % (2 * _HALF_PERIOD) - self._number * _HALF_PERIOD
             if (self._is_first and waited < _PEER_START_SECONDS) or not 0 <= second < _SLOT_SECONDS:
-                raise CloudError(ErrorKind.RETRYABLE, "it is the turn of the other node")
+                raise CloudError(
+                    ErrorKind.RETRYABLE,
+                    "it is the turn of the other node to fence, so that the nodes do not stop each other",
+                )
         self._end = self._power.queried_uptime + _SEND_SECONDS
 
     def release(self, deadline: Deadline) -> None:

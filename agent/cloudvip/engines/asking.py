@@ -26,7 +26,7 @@ def ask_peers(
         with contextlib.closing(exchange_of(mover, config)) as exchange:
             return _collect(mover, config, exchange, group, situation)
     except (ConfigError, ProcessError, OSError) as error:
-        mover.log.warning(f"{group}: the peers cannot be asked: {error}")
+        mover.log.warning(f"{group}: cannot ask the other nodes whether they could serve this group better: {error}")
         return {"a peer": SILENT_PEER} if situation.serves_nothing else None
 
 

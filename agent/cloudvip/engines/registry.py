@@ -24,7 +24,7 @@ def active_engine(config: Config) -> Engine:
     """Return the engine that is active on this node. Raises MoveError if none is set up."""
     found = [engine for engine in ENGINES.values() if engine.is_set_up(config)]
     if not found:
-        raise MoveError("this node has no engine yet; the playbook sets it up")
+        raise MoveError("this node has no engine (such as Pacemaker or keepalived) yet; run site.yml, which sets it up")
     return found[-1]
 
 

@@ -23,7 +23,10 @@ LOCATE = "locate"
 LOCATE_SECONDS = 5.0
 # Seconds between two checks of whether to abort a call.
 TICK = 0.05
-REMEDY = "check the provider's API, cloudvip_command and its secrets: see docs/command.md#the-contract"
+REMEDY = (
+    "check the provider's API, cloudvip_command and its secrets. The script's `claim` has to assign the VIP to this "
+    "node, its `locate` has to print a node's ID, nobody, other or gone, and both have to exit with 0"
+)
 STRANGER = "a server outside of the cluster"
 GONE = "no such address"
 _RECREATE = "create the address at the provider and check its name and id, or set the VIP absent; then run the playbook"

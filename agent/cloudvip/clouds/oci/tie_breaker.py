@@ -87,7 +87,9 @@ class OciTieBreaker(TieBreaker):
             self._seen = (value, self._clock.monotonic())
         owner = value.partition(" ")[0]
         if owner not in ("", self._node) and self._clock.monotonic() - self._seen[1] < _TAKEOVER_SECONDS:
-            raise CloudError(ErrorKind.RETRYABLE, f"it is the turn of {owner}")
+            raise CloudError(
+                ErrorKind.RETRYABLE, f"it is the turn of {owner} to fence, so that the nodes do not stop each other"
+            )
         end = self._clock.uptime() + _TURN_SECONDS
         # The random suffix lets the other node distinguish this turn from an earlier one.
         found.tags[TAG] = f"{self._node} {os.urandom(4).hex()}"

@@ -96,11 +96,17 @@ class Nova(InstancePower):
             return None
         if _ACCESS_RULES_HINT in str(error):
             remedy = (
-                "compare the rules with docs/fencing.md. If they are right, have the operator set service_type, or use "
-                "a credential without rules and set cloudvip_openstack_access_rules: false"
+                "the access rules have to permit GET /**/servers/ID and POST /**/servers/ID/action for each node, "
+                "and Neutron's GET /**/ports and GET /**/security-groups. If they do, have the operator set "
+                "service_type, or use a credential without rules and set cloudvip_openstack_access_rules: false"
             )
             return failure(subject, str(error), remedy)
-        return failure(subject, str(error), "create the credential again, as docs/fencing.md says; run the playbook")
+        return failure(
+            subject,
+            str(error),
+            "create a new application credential with access rules for each node (docs/fencing.md lists them), put "
+            "it into the entry of clouds.yaml that cloudvip_fencing_cloud names, and run the playbook",
+        )
 
     def advice(self, instance_id: str, state: str) -> str:
         confirm = "make sure that the server is off, and then: stonith_admin --confirm NODE"

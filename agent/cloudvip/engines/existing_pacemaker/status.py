@@ -24,7 +24,10 @@ from cloudvip.engines.engine import (
 from cloudvip.engines.pacemaker import crm_mon
 from cloudvip.engines.pacemaker.scheduler import Scheduler
 
-_REPLACE = "see docs/existing-pacemaker.md, 'Replace ocivip or IPaddr2'"
+_REPLACE = (
+    "Pacemaker has to forget that resource without stopping it, in maintenance mode; the commands are in "
+    "docs/existing-pacemaker.md, 'Replace ocivip or IPaddr2'"
+)
 # The agents that only use an address which another resource provides.
 _NEIGHBOURS = ("IPsrcaddr", "Route", "portblock", "nfsnotify", "SendArp", "pgsql", "iSCSITarget")
 # The parameters in which the agents of resource-agents take an address that they provide.

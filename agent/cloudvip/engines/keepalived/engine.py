@@ -162,7 +162,9 @@ def _instances(mover: Mover, config: Config) -> EngineStatus:
     found = []
     if any(last_state(state, group) in ("BACKUP", "MASTER") for group in (*routers, *renamed)) and not has_socket():
         text = "keepalived has lost its socket, so it neither hears nor sends adverts"
-        found.append(Obstacle(text, "the consumer reloads it within seconds; if not: systemctl reload keepalived"))
+        found.append(
+            Obstacle(text, "cloudvip-vrrp.service reloads it within seconds; if not: systemctl reload keepalived")
+        )
     # A master normally receives no adverts, so it listens for only one interval, to detect a second master.
     backups = [*(router for group, router in routers.items() if last_state(state, group) != "MASTER"), *other_ids]
     adverts = listen(backups or list(routers.values()), 1 + 2 * interval if backups else 1.1 * interval)
@@ -205,6 +207,6 @@ def _instance(mover: Mover, config: Config, group: str, router: int, adverts: Ad
         text = f"it does not hear {' or '.join(others.values())}: no VRRP advert of group {group} arrives at this node"
         return [Obstacle(text, f"unless the other nodes are down, {remedy}")]
     if vrrp_state == "FAULT":
-        text = fault + "this node has stepped back, because its claim or a service has failed"
+        text = fault + "this node has given the group up, because it failed to take the VIPs or a service failed"
         return [Obstacle(text, journal, groups=(group,))]
     return []

@@ -105,7 +105,13 @@ class PacemakerEngine(Engine):
             findings.append(defect("no-quorum-policy", "is ignore, so two nodes could mount a disk", PLAYBOOK))
         findings += crm_mon.frozen_findings(status)
         if _is_changing_key():
-            findings.append(defect("corosync's key", "its change is not finished on all nodes", PLAYBOOK))
+            findings.append(
+                defect(
+                    "corosync's key",
+                    "its change is not finished on all nodes, so a restarted node may not rejoin",
+                    PLAYBOOK,
+                )
+            )
         lacking = scheduler.missing_ids(objects)
         if lacking:
             findings.append(defect("CIB", "lacks " + ", ".join(lacking), PLAYBOOK))

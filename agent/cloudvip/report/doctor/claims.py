@@ -17,7 +17,7 @@ from cloudvip.core.restart_limit import restarted_nodes
 from cloudvip.report.doctor.node import ExaminedNode
 from cloudvip.report.verdict import BROKEN, ENGINE
 
-_REMOVE = "remove the cause (docs/diagnosis.md#a-pending-vip); the holder tries again every minute"
+_REMOVE = "remove the cause named here; the holder serves the group's other VIPs, and tries this one again every minute"
 # The step that locates the VIPs reports a missing object, on every node.
 _REMEDIES = {
     Cause.LINK: "bring the interface up, or attach one and run site.yml; or set its VIPs absent, and run site.yml",
@@ -54,7 +54,10 @@ def examine(node: ExaminedNode) -> Iterator[Finding]:
             lost = [vip.address for vip in group.vips if losses.get(vip.address) == TAKEN and vip.address not in back]
             if lost:
                 text = f"this node has lost {', '.join(lost)}, and has not got it back"
-                remedy = "journalctl -t cloudvip says who has it; the audit takes it back unless a peer serves it"
+                remedy = (
+                    "journalctl -t cloudvip says who has it; this node takes it back at its next periodic check, "
+                    "unless another node serves it"
+                )
                 yield Finding(Level.FAILURE, ENGINE, text, remedy, temporary=True, kind=BROKEN, groups=(name,))
         elif last.is_transient and _is_answered(node):
             yield ok(subject, f"could not reach the API on {date_of(last.date)}, which answers again")

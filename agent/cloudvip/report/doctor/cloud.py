@@ -155,7 +155,7 @@ def _compare_with_claim(node: ExaminedNode, group: str, subject: str, holder: Lo
         if is_claimed:
             return ok(subject, "this node")
         if node.mover.lingering.get(group):
-            return ok(subject, "this node, where it lingers until another one has claimed it")
+            return ok(subject, "this node, which has released it and goes on answering until another node takes it")
         text = "this node, which has not claimed it and does not serve it"
         return warning(subject, text, "playbooks/status.yml says whether it is pending on the holder, and why")
     owner = node.config.node_name(holder.owner)
@@ -232,7 +232,10 @@ def examine_stale(node: ExaminedNode) -> Iterator[Finding]:
         for vip in (vip for vip in group.vips if vip.address not in covered):
             for interface in dict(places(interfaces, vip)):
                 if interface != LOOPBACK or vip.address not in on_loopback:
-                    text = f"is on {interface}, but no claim of this node covers it"
+                    text = (
+                        f"is on {interface}, although this node is not recorded as its holder, so two nodes may "
+                        "answer for it"
+                    )
                     yield warning("stale " + vip.address, text, _stale_remedy(node, name))
                     found = True
     if interfaces and not found:

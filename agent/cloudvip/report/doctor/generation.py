@@ -35,8 +35,11 @@ def missed_change(mover: Mover, config: Config) -> str:
     if peer is None or not own.has_missed(peer.generation):
         return ""
     if own.number == peer.generation.number:
-        return f"this node and {peer.node} were changed separately, each to its own generation {own.number}"
-    numbers = f"generation {peer.generation.number}, here {own.number}"
+        return (
+            f"this node and {peer.node} were changed separately, so their configurations differ (both are number "
+            f"{own.number})"
+        )
+    numbers = f"configuration number {peer.generation.number}, here {own.number}"
     return f"this node has missed a change that {peer.node} has got ({numbers})"
 
 

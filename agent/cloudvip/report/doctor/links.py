@@ -99,13 +99,14 @@ def examine_address(node: ExaminedNode) -> Iterator[Finding]:
     if lost:
         remedy = (
             f"give {lost.interface} the address {lost.old} back, and the node returns by itself; or put {lost.new} "
-            "into the inventory and run site.yml: docs/operations.md, 'Change the address of a node'"
+            "into the inventory in place of the old one, and run site.yml (docs/operations.md, 'Change the address "
+            "of a node')"
         )
         if lost.may_be_clone:
             # The original may still have the old address.
             remedy = (
-                f"put {lost.new} into the inventory, as a new node or in place of one that is off, and run site.yml: "
-                f"docs/operations.md, 'Clone a node'. If this is {node.config.node} itself, see 'Change the address "
-                "of a node'"
+                f"put {lost.new} into the inventory, as a new node or in place of one that is off, and run site.yml "
+                f"(docs/operations.md, 'Clone a node'). If this is {node.config.node} itself, replace its old address "
+                "in the inventory, and run site.yml ('Change the address of a node')"
             )
         yield Finding(Level.FAILURE, ADDRESS, f"{lost}, so it does not hear the other nodes", remedy, kind=ADDRESS)

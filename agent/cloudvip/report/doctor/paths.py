@@ -53,7 +53,7 @@ class _Path(NamedTuple):
 def override_warning(place: ServedNetwork, cause: str) -> Finding:
     """Return the warning that a foreign route or rule blocks or diverts the traffic of a network."""
     text = f"{cause} blocks or diverts traffic of {place}; a failover ends it, unless all nodes have the same"
-    return warning(SUBJECT, text, "it may be a quarantine: have whoever added it set it on all nodes, or on none")
+    return warning(SUBJECT, text, "it may be deliberate: ask whoever added it to set it on all nodes, or on none")
 
 
 def served_networks(node: ExaminedNode, routing: Routing) -> List[ServedNetwork]:

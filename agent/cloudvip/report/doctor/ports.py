@@ -23,8 +23,9 @@ _SUBJECT = "ports"
 _OF_PEERS = "firewall"
 _REMEDY = f"{PLAYBOOK}; if the port stays closed, that rule is yours: open the port before it"
 _PEERS_REMEDY = (
-    "if that rule is a ban daemon's, lift the ban and exempt the nodes; if it is yours, let the traffic of "
-    f"docs/installation.md pass before it; otherwise {PLAYBOOK}"
+    "if that rule is a ban daemon's, lift the ban and exempt the nodes; if it is yours, put a rule before it that "
+    "accepts this traffic between the nodes (corosync: UDP 5405-5412, VRRP: IP protocol 112, conntrackd: UDP "
+    f"3780-3796); otherwise {PLAYBOOK}"
 )
 # A client that no `from` names, unless it names everyone. The addresses are reserved for benchmarks.
 _STRANGER = "198.18.0.1"

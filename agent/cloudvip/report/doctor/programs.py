@@ -70,7 +70,12 @@ def _try(node: ExaminedNode, trials: Sequence[_Trial]) -> List[Finding]:
         try:
             process.run_as(user, argv, node.at_most(_SECONDS))
         except process.TimedOutError as error:
-            return [*found.values(), untested(_SUBJECT, f"as the user {user}, {error}", "look again with less load")]
+            return [
+                *found.values(),
+                untested(
+                    _SUBJECT, f"as the user {user}, {error}", "run cloudvip doctor again when the node has less load"
+                ),
+            ]
         except process.ProcessError as error:
             # The last line of a traceback has the reason.
             reason = getattr(error.__cause__, "strerror", None) or str(error).splitlines()[-1]

@@ -239,7 +239,7 @@ def test_keepalived_in_fault_state_or_a_stopped_fifo_consumer_is_reported_as_pre
     ]
 
     bench.state.write("weight-main", -254)
-    assert "its claim or a service has failed" in texts(bench)[0]
+    assert "it failed to take the VIPs or a service failed" in texts(bench)[0]
 
     systemd["cloudvip-vrrp.service"] = "inactive"
     assert texts(bench) == ["cloudvip-vrrp.service does not run (inactive)"]
