@@ -50,7 +50,10 @@ def add(plan: AwsPlan, request: AwsVipsRequest, vpc: Vpc, vip: AwsVip, taken: se
         if address is None or vpc.owner(address) not in (None, interface):
             address = _free(vpc, interface, taken)
         if address is None:
-            plan.problems.append(f"{vip.label}.public_ip: expected a free address in the subnet of {interface}")
+            plan.problems.append(
+                f"{vip.label}.public_ip: expected a free address in the subnet of {interface}, because the Elastic IP "
+                "needs a private address on each node. Free an address there, or do without public_ip"
+            )
             continue
         taken.add(address)
         anchors[interface] = address

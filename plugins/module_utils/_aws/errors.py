@@ -18,7 +18,10 @@ _SLOW_DOWN = (
     "AWS throttles this call, and all software in the account shares the limit. Run again later, or raise aws_timeout "
     "to retry for longer."
 )
-_PERMISSIONS = "docs/aws.md lists what the controller must be allowed."
+_PERMISSIONS = (
+    "Allow this action in the IAM policy of the controller's user or role, and run again. docs/aws.md lists what the "
+    "controller must be allowed."
+)
 
 _THROTTLED = ("RequestLimitExceeded", "EC2ThrottledException", "Throttling", "ThrottlingException")
 # Advice by error code. The HTTP status is not enough: IAM returns 403 for both bad credentials and a missing

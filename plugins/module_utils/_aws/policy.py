@@ -123,7 +123,10 @@ def plan_policy(aws: AwsSession, request: InlinePolicyRequest, iam: IamSnapshot)
     plan.result = {"roles": roles}
     for profile in sorted({iam.profiles.get(node, name) for node in request.nodes} - {name}):
         if not iam.roles.get(profile):
-            plan.problems.append(f"The instance profile {profile}: expected a role in it")
+            plan.problems.append(
+                f"The instance profile {profile}: expected a role in it, because the nodes get their permissions from "
+                "that role. Add one to the profile"
+            )
     without_profile = [node for node in request.nodes if node not in iam.profiles]
     if without_profile or (name in roles and not iam.roles.get(name) and name in iam.profiles.values()):
         _create(plan, request, iam)
@@ -164,7 +167,10 @@ def _create(plan: AwsPlan, request: InlinePolicyRequest, iam: IamSnapshot) -> No
     tags = as_tags({CLUSTER_TAG: request.cluster})
     for kind, found in (("role", iam.role), ("instance profile", iam.profile)):
         if found and _mark(found) != Mark(request.cluster, True):
-            plan.problems.append(f"The {kind} {name}: expected the tag {CLUSTER_TAG}={request.cluster}")
+            plan.problems.append(
+                f"The {kind} {name}: expected the tag {CLUSTER_TAG}={request.cluster}. Without that tag it may be "
+                "somebody else's, so the run does not use it"
+            )
     trust = {"Effect": "Allow", "Principal": {"Service": "ec2.amazonaws.com"}, "Action": "sts:AssumeRole"}
     role: Object = {
         "RoleName": name,

@@ -133,7 +133,10 @@ def _not_free(request: AwsVipsRequest, vpc: Vpc, vip: AwsVip, key: RouteKey, mar
 def limits(vpc: Vpc, routes: Sequence[RouteKey]) -> Iterator[str]:
     """Yield errors for more routes than a failover can move, for duplicate routes, and for too many tags on a table."""
     if len(routes) > MAX_ROUTES:
-        yield f"The VIPs have {len(routes)} routes: expected at most {MAX_ROUTES}, due to the AWS rate limit"
+        yield (
+            f"The VIPs have {len(routes)} routes: expected at most {MAX_ROUTES}, because a failover changes each, and "
+            "AWS limits the rate of calls. List fewer in `routes`"
+        )
     for (table, destination), count in Counter(routes).items():
         if count > 1:
             yield f"The route to {destination} in {table}: expected only one VIP to have this route"

@@ -268,7 +268,10 @@ class AwsSecurityGroups:
             )
         if not joins and count == 1:
             last = (each["GroupName"] for each in self._all if each["GroupId"] in self._groups(member))
-            return f"{member}: expected another security group beside {next(last, 'that of the cluster')}"
+            return (
+                f"{member}: expected another security group beside {next(last, 'that of the cluster')}, because AWS "
+                "does not take an interface's last group off. Attach a group of your own first"
+            )
         return ""
 
     @cached_property

@@ -109,7 +109,12 @@ def none_if_denied(read: Callable[[], T]) -> T | None:
 def require(wanted: Iterable[str], found: Iterable[str]) -> None:
     """Raise PlanError if any ID in `wanted` is not in `found`."""
     if missing := ", ".join(sorted(set(wanted) - set(found))):
-        raise PlanError([f"{missing}: expected in the account and region that the controller has logged in to"])
+        raise PlanError(
+            [
+                f"{missing}: expected in the account and region that the controller has logged in to. Check the "
+                "profile and the region"
+            ]
+        )
 
 
 class AwsSession:

@@ -143,7 +143,10 @@ def plan_group(api: SecurityGroupApi, request: SecurityGroupRequest, found: Sequ
     subject = f"the security group {group.name if group else request.name}"
     if len(found) > 1:
         ids = ", ".join(each.id for each in found)
-        plan.problems.append(f"name = {request.name!r}: expected one group of this name; there are {ids}")
+        plan.problems.append(
+            f"name = {request.name!r}: expected one group of this name; there are {ids}, and the run cannot tell "
+            "which one is meant"
+        )
     elif request.is_wanted and group and group.mark and request.cluster not in (None, group.mark.cluster):
         plan.problems.append(
             f"name = {request.name!r}: expected a group for this cluster; {group.id} belongs to the cluster "

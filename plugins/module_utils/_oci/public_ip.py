@@ -103,7 +103,10 @@ def plan_assignment(
     private_ip_id = request.private_ip_id
     is_assigned = found is not None and private_ip_id is not None and found.private_ip_id == private_ip_id
     if not is_assigned and request.subnet_id and network.subnet(request.subnet_id).prohibits_public_ips:
-        expected = f"expected a subnet that allows public IPs; {request.subnet_id} prohibits them"
+        expected = (
+            f"expected a subnet that allows public IPs; {request.subnet_id} prohibits them. Use a public subnet, or "
+            "do without the public IP"
+        )
         todo.problems.append(f"{request.label} = {name!r}: {expected}")
     wanted: dict[str, Any] = {
         "private_ip_id": private_ip_id,
@@ -155,7 +158,10 @@ def find(request: PublicIpRequest, current: Iterable[PublicIp]) -> PublicIp | No
             return assigned
     free = [p for p in named if p.private_ip_id is None]
     if len(free) > 1:
-        raise ValueError(f"expected one reserved public IP of this name, not {', '.join(map(str, free))}")
+        raise ValueError(
+            f"expected one reserved public IP of this name, not {', '.join(map(str, free))}. Rename all but the one "
+            "that you mean"
+        )
     if free or not named:
         return next(iter(free), None)
     if request.state == "absent":

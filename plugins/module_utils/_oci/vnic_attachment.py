@@ -101,8 +101,9 @@ def parse(params: Iterable[Mapping[str, Any]], cluster: str | None = None) -> tu
                 problems.append(f"attachments[{index}].label = {request.label!r}: expected a label of its own")
             elif (duplicate.instance_id, duplicate.subnet_id) == (request.instance_id, request.subnet_id):
                 problems.append(
-                    f"{request.label}.subnet_id = {request.subnet_id!r}: expected once for each instance, "
-                    f"{duplicate.label} has this instance and subnet too"
+                    f"{request.label}.subnet_id = {request.subnet_id!r}: expected at most one VNIC of an instance in "
+                    f"each subnet, but {duplicate.label} already gives this instance one there. Remove one of the two "
+                    "entries, or choose another subnet"
                 )
         requests.append(request)
     if problems:

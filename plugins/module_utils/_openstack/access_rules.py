@@ -26,7 +26,7 @@ def how_to_create(servers: Iterable[str]) -> str:
     return (
         "To create it, run: openstack application credential create cloudvip-fencing --role member --access-rules "
         f"'{json.dumps(rules(servers))}', with another name if that one is taken. Then write its ID and its secret "
-        "into clouds.yaml, as docs/fencing.md shows"
+        "into the entry of clouds.yaml that cloudvip_fencing_cloud names"
     )
 
 

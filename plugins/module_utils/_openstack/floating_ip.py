@@ -232,7 +232,10 @@ def _external_network(neutron: Neutron, request: FloatingIpRequest, name: str | 
     if found:
         return found[0]
     if routers:
-        raise ValueError(f"expected a router with an external gateway in the subnet {subnet_id}; it has none")
+        raise ValueError(
+            f"expected a router with an external gateway in the subnet {subnet_id}; it has none, so no floating IP "
+            "could reach the VIP. Give the router a gateway, or do without the floating IP"
+        )
     if len(known) != 1:
         raise ValueError(
             f"expected the external network in `network`, as the subnet has no visible router; there are {available}"

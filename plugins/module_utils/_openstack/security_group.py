@@ -129,8 +129,8 @@ class NeutronSecurityGroups:
         if request.is_wanted and not chosen and (others := [g.id for g in self.found if g.name == request.name]):
             plan.problems.append(
                 f"name = {request.name!r}: expected one group of this name with the tag {tag}; the tag is missing on "
-                f"{', '.join(others)}. If only this cluster uses that group, tag it. It then counts as brought: "
-                f"openstack security group set --tag {tag} {others[0]}"
+                f"{', '.join(others)}. If only this cluster uses that group, tag it. It then counts as yours, and a "
+                f"teardown keeps it: openstack security group set --tag {tag} {others[0]}"
             )
         return plan
 

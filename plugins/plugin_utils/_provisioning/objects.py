@@ -227,7 +227,7 @@ def _brought(subjects: Sequence[str]) -> list[str]:
     if not subjects:
         return []
     return [
-        "These objects had no tag of the cluster, so they count as brought and a teardown will not delete them: "
+        "These objects had no tag of the cluster, so they count as yours and a teardown will not delete them: "
         f"{', '.join(subjects)}. If their tags were removed, delete them yourself after a teardown."
     ]
 

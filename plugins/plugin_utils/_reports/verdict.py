@@ -293,7 +293,12 @@ def _serving_problems(cluster: ClusterStatuses) -> Iterator[Problem]:
             continue
         elif not holders and without_status:
             text = f"the cloud delivers {address} to {without_status[0]}, which has not reported its status"
-            yield Problem(text, True, "if no other node takes over, see 'Nobody serves a VIP' in docs/diagnosis.md")
+            yield Problem(
+                text,
+                True,
+                "if no other node takes over, cloudvip doctor on each node that is up says why (docs/diagnosis.md, "
+                "'Nobody serves a VIP')",
+            )
         elif not holders and (outdated := _outdated_holder(cluster, groups[address])):
             text = f"nobody serves {address}: {outdated} holds its group, but its configuration lacks this VIP"
             yield Problem(text, False, "run site.yml")

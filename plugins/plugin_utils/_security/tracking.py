@@ -27,7 +27,10 @@ _SERVER_PORTS = ConnectionSet.of(ports=(1, CLIENT_PORTS[0] - 1))
 _LOW_PORT = 10000
 _MOST_NETWORKS = 3
 _DRILL = "run playbooks/drill.yml while such a connection is open"
-_NO_RULE = "no rule of this cloud admits only answers: see docs/security-rules.md#connection-sync"
+_NO_RULE = (
+    "no rule of this cloud admits only answers, and the new holder's interfaces do not know the connections "
+    "(docs/security-rules.md#connection-sync)"
+)
 
 
 class _Tracked(NamedTuple):

@@ -97,7 +97,7 @@ def test_cloud_objects_that_the_user_created_are_used_and_a_teardown_returns_the
     first = site.run()
     (public,) = assert_served(site).values()
     assert public in brought["public address"]
-    assert re.search(f"count as brought.*{public}", first.said)
+    assert re.search(f"count as yours.*{public}", first.said)
     again = site.run()
     assert again.changes == []
     assert "brought" not in again.said
@@ -127,7 +127,7 @@ def test_a_run_warns_that_a_teardown_will_leave_cloud_objects_whose_ownership_ta
     cloud.untag()
 
     announced = site.run(check=True).said
-    (note,) = (line for line in site.run().said.splitlines() if "count as brought" in line)
+    (note,) = (line for line in site.run().said.splitlines() if "count as yours" in line)
     assert note in announced
     site.teardown()
 

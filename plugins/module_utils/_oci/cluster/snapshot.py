@@ -135,7 +135,12 @@ class TenancySnapshot:
         known = (self.vnics[each.id].subnet_id for each in vip.interfaces.values() if each.id in self.vnics)
         subnet_id = next(known, vip.subnet_id or "")
         if vip.is_wanted and not subnet_id:
-            raise PlanError([f"{vip.label}: expected that the controller may read the nodes' VNICs in its subnet"])
+            raise PlanError(
+                [
+                    f"{vip.label}: expected that the controller may read the nodes' VNICs in its subnet. Grant the "
+                    "controller VNIC_READ in their compartment"
+                ]
+            )
         return subnet_id or next((key for key in self.subnets if self.with_prefix(key, vip.address)), "")
 
     def locate(self, vip: VipSpec) -> SubnetAddress:

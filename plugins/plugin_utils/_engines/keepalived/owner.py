@@ -43,7 +43,8 @@ def check_foreign(found: Mapping[str, Any], planned: Collection[str] = ()) -> li
         *(f"  {served}" for served in found["serves"] or ["nothing that /etc/keepalived/keepalived.conf names"]),
         "The run would replace its configuration. Nothing was touched.",
         "- To keep it, set cloudvip_engine: pacemaker, which leaves keepalived alone.",
-        f"- To serve its addresses as VIPs, see {_MANUAL}.",
+        "- To serve its addresses as VIPs, list them in cloudvip_vips, and end that keepalived in a way that leaves "
+        f"them on the interfaces: see {_MANUAL}.",
         "- If nothing needs it any more, run on each node: systemctl disable --now keepalived",
     ]
     raise RefusalError("\n".join(lines))

@@ -174,8 +174,8 @@ def _foreign_cluster_problems(states: Mapping[str, NodeState], mark: str) -> Ite
     if found:
         yield (
             f"/var/lib/pacemaker/cib/cib.xml has the resources {', '.join(found)}: expected none, as this node is in "
-            "a cluster that somebody else has built. To keep it, see docs/existing-pacemaker.md. If they are not "
-            f"needed any more, run on every node: {_SET_ASIDE}"
+            "a cluster that somebody else has built. To keep it, set cloudvip_engine: existing_pacemaker "
+            f"(docs/existing-pacemaker.md). If they are not needed any more, run on every node: {_SET_ASIDE}"
         )
 
 
@@ -190,8 +190,9 @@ def _new_names(current: Mapping[str, NodeState], model: Model, mark: str) -> Ite
         address = model["addresses"][node]
         for name in [name for at, name in known if at == address and name != node]:
             yield (
-                f"node '{node}' at {address}: expected '{name}', its present name in the cluster. "
-                "How to change it: docs/operations.md, 'Rename a node'"
+                f"node '{node}' at {address}: expected '{name}', its present name in the cluster. To rename it, run "
+                "'cloudvip maintenance on' and 'systemctl stop pacemaker corosync' there, then this playbook again, "
+                "and then 'cloudvip maintenance off' (docs/operations.md, 'Rename a node')"
             )
 
 

@@ -207,7 +207,10 @@ def test_the_users_instance_profile_with_the_clusters_name_is_refused_and_kept(p
     said = play(aws_instance_policy, cluster="web", name="ours", instances=INSTANCES)
     removed = play(aws_instance_policy, cluster="web", name="ours", instances=INSTANCES, state="absent")
 
-    assert said["problems"] == ["The instance profile ours: expected the tag cloudvip-cluster=web"]
+    assert said["problems"] == [
+        "The instance profile ours: expected the tag cloudvip-cluster=web. Without that tag it may be somebody "
+        "else's, so the run does not use it"
+    ]
     assert not removed.get("failed")
     assert account.now == before
 

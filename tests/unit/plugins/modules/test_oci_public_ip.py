@@ -128,7 +128,8 @@ def test_a_subnet_that_prohibits_public_ips_is_refused(world: World, run: Run, v
     )
 
     assert answer["problems"] == [
-        f"public_ips[0].display_name = 'web': expected a subnet that allows public IPs; {subnet_id} prohibits them"
+        f"public_ips[0].display_name = 'web': expected a subnet that allows public IPs; {subnet_id} prohibits them. "
+        "Use a public subnet, or do without the public IP"
     ]
 
 

@@ -74,13 +74,15 @@ def test_the_plan_makes_calls_exactly_when_its_diff_shows_a_change(
         pytest.param(
             WANTED,
             [FREE, replace(FREE, id="pip-3")],
-            "one reserved public IP of this name, not 203.0.113.7 (pip-1), 203.0.113.7 (pip-3)",
+            "one reserved public IP of this name, not 203.0.113.7 (pip-1), 203.0.113.7 (pip-3). "
+            "Rename all but the one that you mean",
             id="two to choose from",
         ),
         pytest.param(
             replace(UNWANTED, private_ip_id=None),
             [FREE, replace(FREE, id="pip-3")],
-            "one reserved public IP of this name, not 203.0.113.7 (pip-1), 203.0.113.7 (pip-3)",
+            "one reserved public IP of this name, not 203.0.113.7 (pip-1), 203.0.113.7 (pip-3). "
+            "Rename all but the one that you mean",
             id="two to delete",
         ),
     ],

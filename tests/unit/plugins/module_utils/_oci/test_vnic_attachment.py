@@ -52,7 +52,8 @@ def param(**changes: Any) -> dict[str, Any]:
         ([param(private_ip="192.0.2.5/24")], "attachments[0].private_ip = '192.0.2.5/24': expected an IPv4 address"),
         (
             [param(), param(label="x")],
-            "x.subnet_id = 's': expected once for each instance, attachments[0] has this instance and subnet too",
+            "x.subnet_id = 's': expected at most one VNIC of an instance in each subnet, but attachments[0] already "
+            "gives this instance one there. Remove one of the two entries, or choose another subnet",
         ),
         (
             [param(label="x"), param(label="x", subnet_id="t")],

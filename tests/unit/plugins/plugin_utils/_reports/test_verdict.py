@@ -209,7 +209,8 @@ def test_the_sudo_timeout_of_a_dead_node_is_reported_as_an_ssh_timeout() -> None
 
     assert judge(pair).lines() == [
         "the cloud delivers 192.0.2.50 to n2, which has not reported its status",
-        "  -> if no other node takes over, see 'Nobody serves a VIP' in docs/diagnosis.md",
+        "  -> if no other node takes over, cloudvip doctor on each node that is up says why (docs/diagnosis.md, "
+        "'Nobody serves a VIP')",
         "n2: its SSH connection has timed out. Is it down?",
     ]
 
