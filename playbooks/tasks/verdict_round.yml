@@ -6,6 +6,7 @@
     nodes: "{{ cloudvip_nodes }}"
     present: "{{ cloudvip_present_nodes }}"
     fresh: "{{ verdict_strict | default(false) or verdict_fresh | default(false) }}"
+    known: "{{ verdict_known | default({}) if not verdict_began else {} }}"
     # Skip the query in check mode, unless the check is strict: the run has not applied its changes, so the status would be misleading.
     ask: "{{ inventory_hostname in cloudvip_present_nodes and (verdict_strict | default(false) or not ansible_check_mode) }}"
   register: __verdict_status

@@ -56,6 +56,10 @@ options:
     description: The cluster's nodes that are not listed as absent. For V(read).
     type: list
     elements: str
+  known:
+    description: An answer that this run has already read and that nothing has outdated, to
+      return instead of a new one. For V(read).
+    type: dict
   hosts:
     description: The nodes whose clusters are judged. For V(judge), V(join_explanations).
     type: list

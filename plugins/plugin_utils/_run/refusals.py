@@ -19,6 +19,8 @@ from .._clouds import cloud_of
 from .._engines import engine_named, engine_of
 from .._engines.record import EngineRecord
 from .._inventory.inputs import facts_of, refuse
+from .._model.applied import applied_model
+from .._model.networks import all_networks
 from .._roles.firewall import refuse_conflicting_rules
 from .new_address import refuse_other_routes, units_to_stop
 from .regrouping import forced_moves
@@ -61,6 +63,12 @@ def refuse_blocking_routes(task: Action, *, model: Model) -> dict[str, Any]:
         ]
         refuse(diverted_route_problems(model, task.node, fact["vnics"], needed))
     return {}
+
+
+def _has_networks_of(task: Action, model: Model) -> bool:
+    """Return whether the node has the model's networks already, so that the run gives it no new route."""
+    applied = applied_model(facts_of([task.node], task.hostvars, {})[task.node])
+    return applied is not None and all_networks(applied) == all_networks(model)
 
 
 def _kernel(task: Action, model: Model) -> None:
@@ -135,7 +143,8 @@ def check_model_on_node(task: Action, *, model: Model, probes_neighbours: bool) 
     _hooks(task, model)
     _fapolicyd(task, model)
     _elector(task, model)
-    refuse_blocking_routes(task, model=model)
+    if not _has_networks_of(task, model):
+        refuse_blocking_routes(task, model=model)
     refuse_other_routes(task, model)
     _kernel(task, model)
     _mtus(task, model)

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from .._base.action import Action
@@ -33,6 +33,7 @@ def read_node_status(
     cluster: str = "",
     nodes: Sequence[str] = (),
     present: Sequence[str] = (),
+    known: Mapping[str, Any] | None = None,
 ) -> dict[str, Any]:
     """Return in `answer` the result of `cloudvip status --json`, also for an unreachable node. Call it as root.
 
@@ -42,6 +43,7 @@ def read_node_status(
         has the reason. With `fresh`, a permanent cause ends the wait at once
     :param quorum: whether to wait also until the cluster would keep its quorum without one more node
     :param cluster: the node's cluster. It is returned for `judge_clusters`, as are its `nodes` and the `present` ones
+    :param known: an answer that this run has already read and that nothing has outdated, to return instead of a new one
     """
     result: dict[str, Any] = {
         "ask": ask,
@@ -66,6 +68,8 @@ def read_node_status(
 
     if not ask:
         return result
+    if known:
+        return {**result, "answer": known}
     # `cloudvip status` caches the responses of the cloud and of fence devices for minutes. `cloudvip doctor` clears
     # that cache if it finds a failure.
     if fresh and (examined := task.try_command(DOCTOR)).get("unreachable"):
