@@ -51,7 +51,7 @@ def test_the_hung_holder_of_a_disk_is_removed_only_by_following_the_refusal(clus
     # Pacemaker first lets the fencing that is under way end: 150 s for each of the other nodes.
     wait_until("the disk on another node", lambda: len(disk_users(cluster, others)) == 1, 330)
     # A mistake in a list that the removal need not change does not stop it.
-    cluster.settings["cloudvip_services"] = [{**DISK, "optoins": {}}]
+    cluster.settings["cloudvip_services"] = [{**DISK, "parameters": {}}]
     removed = cluster.run("playbooks/remove_node.yml", *extra(cloudvip_removed_node=hung))
     assert "This run keeps cloudvip_services as the nodes have it" in removed.output
     assert len(disk_users(cluster, others)) == 1
