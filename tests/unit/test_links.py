@@ -36,11 +36,10 @@ def test_every_link_of_a_page_has_an_existing_target(page: Path) -> None:
     assert lost == []
 
 
-@pytest.mark.parametrize("page", ["docs/operations.md", "docs/diagnosis.md"])
-def test_the_manual_sections_that_error_messages_refer_to_exist(page: str) -> None:
-    sections = headings(ROOT / page)
+def test_the_manual_sections_that_error_messages_refer_to_exist() -> None:
     code = "\n".join(path.read_text(encoding="utf-8") for path in ROOT.glob("plugins/**/*.py"))
-    named = re.findall(rf"'([^'\n]+)' in {page}|{page}, '([^'\n]+)'", code)
+    named = re.findall(r"'([^'\n]+)' in (docs/[\w-]+\.md)", code)
+    named += [(section, page) for page, section in re.findall(r"(docs/[\w-]+\.md), '([^'\n]+)'", code)]
 
     assert named
-    assert {before or after for before, after in named} <= set(sections)
+    assert [(section, page) for section, page in named if section not in headings(ROOT / page)] == []

@@ -6,7 +6,7 @@
 
 - name: Remove | Check whether the role's sysctl file makes the node a router
   ansible.builtin.command:
-    argv: [grep, --fixed-strings, --no-messages, net.ipv4.ip_forward = 1, "{{ __node_kernel_file.dest }}"]
+    argv: [grep, --fixed-strings, --no-messages, net.ipv4.ip_forward = 1, "{{ __node_kernel_path }}"]
   register: __node_forwards
   changed_when: false
   failed_when: false

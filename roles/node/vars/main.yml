@@ -27,7 +27,8 @@ __node_files:
   - {src: apt.conf.j2, dest: /etc/apt/apt.conf.d/52cloudvip-updates, when: "{{ ansible_facts['pkg_mgr'] == 'apt' and __node_plan.holds_packages }}"}
 
 # The last file in sysctl.d wins. Hardened nodes often have a file that disables forwarding, so this name sorts after it.
-__node_kernel_file: {src: zz-cloudvip.conf.j2, dest: /etc/sysctl.d/zz-cloudvip.conf}
+__node_kernel_path: &kernel_path /etc/sysctl.d/zz-cloudvip.conf
+__node_kernel_file: {src: zz-cloudvip.conf.j2, dest: *kernel_path}
 # The conntrack sysctls exist only after the nf_conntrack module is loaded.
 __node_modules_file: {src: modules.conf.j2, dest: /etc/modules-load.d/cloudvip.conf, wanted: "{{ node_model.router }}"}
 # The settings in the rendered sysctl file, each as `NAME = VALUE`, which is also how sysctl prints them.
