@@ -166,9 +166,9 @@
       ansible.builtin.import_tasks: tasks/verdict.yml
       vars:
         verdict_expected: "{{ ansible_play_hosts_all }}"
-        # If a cluster has no role to run, the survey has read the nodes' status. Only a change in the cloud can have outdated it.
+        # If no cluster has had a role to run, the survey has just read the nodes' status. Only a change in the cloud can have outdated it.
         verdict_cloud_changes: "{{ hostvars[cloudvip_present_nodes | first][__cloudvip_cloud.role ~ '_changes'] | default([]) }}"
-        verdict_known: "{{ {} if inventory_hostname in __run_plan.roles or verdict_cloud_changes is truthy else __run_survey.answer }}"
+        verdict_known: "{{ {} if __run_plan.roles is truthy or verdict_cloud_changes is truthy else __run_survey.answer }}"
         # The nodes have tested their permission to fence while the old one was still there, which the fourth play may have removed.
         verdict_fresh: "{{ cloudvip_model.instances is defined and inventory_hostname in __run_plan.roles }}"
 
