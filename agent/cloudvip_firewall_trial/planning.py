@@ -1,5 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Find the rules that one base chain needs, their places, and the rules of the owner that forbid them."""
+"""Find the rules that one base chain needs, their places, and the rules of the owner that forbid them.
+
+A probe is a test packet. A catch-all drops unrelated traffic too, a ban drops only some addresses, and an aimed rule
+closes the port, destination or interface for everybody. A rule for clients goes behind bans, and before the catch-all.
+"""
 
 import collections
 import itertools
@@ -69,7 +73,10 @@ class ChainPlan:
             self._add(need, some)
 
     def outcomes(self, probes: Iterable[TrialProbe]) -> Dict[TrialProbe, ProbeOutcome]:
-        """Follow each probe past the rules that are no catch-all."""
+        """Return for each probe the catch-all that drops it, if any, and the other rules that drop it earlier.
+
+        A ban hides the rules behind it, so the probe is sent again without each rule that is not a catch-all.
+        """
         found = {}
         pending: Dict[Tuple[StoppingRule, ...], List[TrialProbe]] = {(): list(probes)}
         while pending:

@@ -105,7 +105,10 @@ class FirewallTrial:
         return [each.probe for each in outcomes if each.catch_all and not each.passed]
 
     def bases_of(self, tables: Sequence[Table], ipsets: Sequence[IpSet] = ()) -> List[BaseChain]:
-        """Return the base chains that declared traffic has to pass."""
+        """Return the base chains that declared traffic has to pass. Any of them can drop it, so each needs a plan.
+
+        tables: loaded from the text of a ruleset, or read from the kernel for firewalld.
+        """
         # A saved listing may have the tables of cloudvip's agent.
         usual = (
             each for each in tables if FAMILIES[each.family] in _OF_TABLE and each.name.split("_")[0] != "cloudvip"

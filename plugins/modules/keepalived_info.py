@@ -86,7 +86,10 @@ def statements(path: str, seen: Set[str]) -> Iterator[List[str]]:
 
 
 def served(conf: str) -> List[str]:
-    """Return each VRRP instance with its addresses, and each virtual server."""
+    """Return each VRRP instance with its addresses, and each virtual server.
+
+    The preflight checks list them when they refuse to replace or stop a keepalived that serves something of the user's.
+    """
     found: Dict[str, List[str]] = {}
     blocks: List[str] = []
     before = ""

@@ -219,7 +219,11 @@ class State:
                 _link("removed", self._spare_path(name + ".json", error))
 
     def lock(self, group: str, wait: bool = False) -> Lock:
-        """Take the group's flock. Raises OSError, and BusyError if the lock is held and `wait` is false."""
+        """Take an exclusive flock. Raises OSError, and BusyError if the lock is held and `wait` is false.
+
+        group: a VIP group, so that its claim, audit and monitor do not overlap. Any other lock, such as that of the
+        router's rules, has a dot in its name, which the inventory does not allow in a group's name.
+        """
         descriptor = self._open_lock(group)
         try:
             fcntl.flock(descriptor, fcntl.LOCK_EX | (0 if wait else fcntl.LOCK_NB))

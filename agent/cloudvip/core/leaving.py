@@ -32,7 +32,10 @@ _API_SECONDS = 5.0
 def why_to_give_up(
     node: LocalNode, claim: Claim, interfaces: Sequence[Interface], known: AbstractSet[str], is_claim: bool = False
 ) -> str:
-    """Return why the engine has to choose another node; empty if the group stays. known: see known_failures()."""
+    """Return why the engine has to choose another node; empty if the group stays.
+
+    known: the addresses about whose failure the peers have been asked. is_claim: the caller is a claim, not a monitor.
+    """
     file = node.record(claim.group)
     situation = Situation({vip.address for vip in claim.vips}, _own_fitness(node, claim, interfaces), {})
     question = plan_question(situation, file.read().turns, known, node.clock.monotonic())
@@ -99,5 +102,6 @@ def _reaches_api(node: LocalNode) -> bool:
 
 
 def _may_be_reset(node: LocalNode) -> bool:
+    """Return whether an MTU has just changed, so that a lost link may be only a reset by its driver."""
     changed_at: float = (node.state.read(MTU_SET) or {}).get("at", NEVER)
     return 0 <= node.clock.monotonic() - changed_at < _RESET_SECONDS

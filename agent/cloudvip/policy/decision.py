@@ -84,6 +84,7 @@ def failback_reason(node: str, delay: int) -> str:
 
 
 def _move_for_gain(situation: Situation, limits: Limits) -> MoveDecision:
+    """Decide whether a defective or out-of-date holder hands the group to a peer that would serve more."""
     holder = situation.holder
     if not (holder.defects or holder.has(STALE)):
         return MoveDecision()

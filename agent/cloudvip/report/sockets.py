@@ -40,6 +40,10 @@ def sockets(node: ExaminedNode) -> Dict[str, Any]:
 
 
 def listeners() -> Dict[str, List[Dict[str, Any]]]:
+    """Return the listening TCP and UDP sockets, each with its program and systemd unit. Raises ProcessError.
+
+    The controller looks for service ports that are closed, or taken on a standby. `cloudvip explain` looks up a port.
+    """
     shown = process.run(["ss", "--listening", "--tcp", "--udp", "--numeric", "--processes"]).decode("utf-8", "replace")
     found: Dict[str, List[Dict[str, Any]]] = {"tcp": [], "udp": []}
     of_systemd = []

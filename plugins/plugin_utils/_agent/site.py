@@ -107,6 +107,7 @@ def _by_service(model: Model, key: str) -> dict[str, Any]:
 def former_names(model: Model, nodes: Mapping[str, Mapping[str, Any]]) -> list[str]:
     """Return the other names under which the nodes run as a cluster, unless one of them has the model's name.
 
+    A cluster cannot be renamed, so the callers refuse a run for which this returns a name.
     A single machine that comes from another cluster does not count.
     """
     sites = [fact.get("site") or {} for fact in nodes.values()]

@@ -53,6 +53,7 @@ def between_clusters(
 ) -> list[str]:
     """Return the conflicts between the clusters of `nodes` and earlier clusters, so each pair is compared once.
 
+    :param nodes: the hosts that are still in the play
     :param hosts: the hosts of all clusters, in a fixed order
     """
     problems: list[str] = []

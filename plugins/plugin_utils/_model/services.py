@@ -111,6 +111,8 @@ def parse_services(
 def absent_services(raw: object, services: Iterable[Mapping[str, Any]], problems: Problems) -> list[str]:
     """Return the unit of each entry with `state: absent`, or its name if it has no unit.
 
+    These entries are the user's consent to a removal. `_run/omissions.py` objects to a service that is only left out.
+
     :param services: the services that are present. One of them may have the name of an absent unit
     """
     present = {service["unit"] or service["name"] for service in services}

@@ -43,6 +43,8 @@ def _service_seconds(task: Action, plan: dict[str, Any]) -> int:
 
 def await_drilled_node(task: Action, *, plan: dict[str, Any], service_seconds: int) -> Result:
     """Wait while the node shuts down, restores its link, or starts or stops a service. A timeout raises no error."""
+    # The drill waits here on the former holder, and then on all nodes if there are services, before it reads the
+    # cluster's status. A node that never answers is not awaited: drill.yml has already waited for its connection.
     has_answered = False
 
     def awaited() -> str:

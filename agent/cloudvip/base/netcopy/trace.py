@@ -93,7 +93,10 @@ class Tracer:
             self._channel.bind((0, _TRACE_GROUP))
 
     def follow(self, leg: Leg, names_accepts: bool) -> Leg:
-        """Return the leg of the latest packet with the rules that have decided."""
+        """Return `leg`, the way of the packet that was just sent, with the rule that has dropped the packet, if any.
+
+        names_accepts: also list the rules that have accepted the packet, for `cloudvip explain`.
+        """
         received = messages.pending(self._channel) if self._channel else []
         if leg.arrival and not names_accepts:
             return leg

@@ -8,6 +8,7 @@ from cloudvip.clouds.driver import Cloud, Driver
 
 
 def _driver(config: Config, state: State, clock: Clock) -> Driver:
+    """Create the driver. The import is lazy, because the registry imports every cloud's package."""
     from cloudvip.clouds.l2.driver import L2Driver
 
     return L2Driver(config, state, clock)

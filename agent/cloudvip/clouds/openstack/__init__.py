@@ -13,6 +13,7 @@ if TYPE_CHECKING:
 
 
 def _driver(config: Config, state: State, clock: Clock) -> Driver:
+    """Create the driver. The import is lazy, because the registry imports every cloud's package."""
     from cloudvip.clouds.openstack.driver import OpenStackDriver
 
     return OpenStackDriver(config, state, clock)

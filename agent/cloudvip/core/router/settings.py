@@ -166,7 +166,9 @@ class Routing(NamedTuple):
 
 @functools.lru_cache(maxsize=None)
 def _is(kind: Callable[[str], object]) -> Callable[[str], bool]:
-    # Thousands of networks have the same next hop and the same peers.
+    """Return a validator that accepts only the canonical text of an address or network of the class `kind`."""
+
+    # Cached, because thousands of networks have the same next hop and the same peers.
     @functools.lru_cache(maxsize=64)
     def check(text: str) -> bool:
         try:

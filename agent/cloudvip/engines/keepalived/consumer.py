@@ -153,6 +153,11 @@ class Consumer:
             worker.check_links(interfaces)
 
     def _repair_if_due(self) -> None:
+        """Run the periodic repairs, every _REPAIR_EVERY seconds while keepalived runs.
+
+        End expired FAULT requests, create missing track files, and rewrite corrupt state files. Then reload keepalived
+        if it has lost its socket or an interface was renamed, because it would never take over.
+        """
         now = self._mover.clock.monotonic()
         if self._present and now >= self._next_repair:
             self._next_repair = now + _REPAIR_EVERY

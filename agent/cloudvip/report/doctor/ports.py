@@ -50,13 +50,14 @@ def examine_peers(node: ExaminedNode) -> Iterator[Finding]:
 
 
 def _peer_traffic(node: ExaminedNode) -> Dict[TrafficClass, str]:
+    """Return the cluster's own traffic to and from each peer, with a label for the findings."""
     own = node.config.site.get("addresses", {}).get(node.config.node)
     interfaces = tuple(each.name for each in node.interfaces if own in each.addresses)
     if not interfaces:
         return {}
     found = {}
     for each in node.config.file.values().get("peer_traffic", ()):
-        # Each node sends by itself, and none answers.
+        # Over UDP, each node sends its own packets and gets no replies, so `is_answered` is false.
         port = each["port"]
         traffic = TrafficClass("", "", each["protocol"], str(port or ""), interfaces, port, each["protocol"] != UDP)
         for address, name in peers(node.config).items():

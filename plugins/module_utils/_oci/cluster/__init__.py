@@ -45,6 +45,7 @@ class OciProvider:
     def members(self) -> Collection[str]:
         """Return the IDs of the instances that dynamic groups and security groups record as the cluster's nodes.
 
+        `membership_problems` compares them with the inventory, to refuse a name that another cluster already has.
         Another cluster with the same name may have named its dynamic group differently, so the policies are searched
         too.
         """
