@@ -49,9 +49,8 @@ class Collection:
         return self.add(f"plugins/modules/{name}.py", f"def main():\n    raise LookupError({message!r})")
 
     def replace_act(self, name, statement):
-        code = (
-            f"def act(self, *_, **__):\n    {statement}\nActionModule.act, ActionModule.spec = act, lambda self: {{}}"
-        )
+        code = f"def act(self=None, *_, **__):\n    {statement}\n"
+        code += "ActionModule.act, ActionModule.spec = act, lambda self: {}"
         return self.add(f"plugins/action/{name}.py", f"{code}\nwith_own_python = firewall_trial = act")
 
     def play(self, tasks, *arguments):
