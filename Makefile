@@ -9,7 +9,7 @@ SHELL := /bin/sh
 
 .DEFAULT_GOAL := help
 .PHONY: help setup demo down test test-more test-all soak ruff lint unit test-tools lab-test molecule bench campaign
-.PHONY: outcomes reference format ee matrix sanity quick-tests first-run oracle-linux previous-release integration-tests integration-tests-as-root
+.PHONY: outcomes reference format ee matrix sanity quick-tests simulations first-run oracle-linux previous-release integration-tests integration-tests-as-root
 
 # Two run at a time, in this order. `services` builds on the clusters of `pair`, and `manual` on one of `lan`.
 STORIES = pair lan routers oci lifecycle upgrades services clouds existing manual emulation
@@ -17,6 +17,8 @@ STORIES = pair lan routers oci lifecycle upgrades services clouds existing manua
 SELECT ?= not soak
 # Further arguments of pytest in the lab, such as -k power_cut.
 ARGS =
+# The unit tests that take longest. `make test` leaves them to `make test-more`.
+SIMULATIONS = tests/unit/agent/faults tests/unit/plugins/properties tests/unit/plugins/plugin_utils/_security
 # How many processes share the tests outside of the lab; with 0, pytest runs them itself.
 PROCESSES = 2
 # How many random faults a campaign has, and how many steps each of its histories. SEED, if set, says which.
@@ -40,7 +42,7 @@ OR_NO_TESTS = || [ $$? -eq 5 ]
 help:
 	@echo 'make demo        build a cluster on an emulated cloud, move its VIPs, and cut the power of their holder'
 	@echo 'make test        ruff and the unit tests; as root, also a cluster in the lab that survives a power cut'
-	@echo 'make test-more   integration tests, routers like Oracle Linux, and an upgrade; CI runs both, and make lint'
+	@echo 'make test-more   simulations, integration tests, routers like Oracle Linux, and an upgrade; CI runs both, and make lint'
 	@echo 'make story-NAME  one story in the lab: $(STORIES)'
 	@echo 'make test-all    the linters, the checks of Ansible, and every test outside of the soak'
 	@echo 'make soak        the rare and long cases; make soak-NAME runs those of one story'
@@ -85,7 +87,10 @@ test:
 	@$(MAKE) $(TWO_AT_A_TIME) ruff quick-tests first-run
 
 quick-tests:
-	$(AS_USER) $(PYTEST) $(PARALLEL) --quiet
+	$(AS_USER) $(PYTEST) $(PARALLEL) --quiet $(SIMULATIONS:%=--ignore=%)
+
+simulations:
+	$(AS_USER) $(PYTEST) --quiet -m 'not slow and not soak' $(SIMULATIONS)
 
 # If this machine or this user cannot run the lab, only CI fails.
 first-run:
@@ -96,7 +101,7 @@ first-run:
 # The longest parts start first, so that no core is idle for long at the end.
 test-more:
 	@tools/bootstrap lab test
-	@$(MAKE) $(TWO_AT_A_TIME) oracle-linux previous-release integration-tests integration-tests-as-root
+	@$(MAKE) $(TWO_AT_A_TIME) oracle-linux previous-release integration-tests integration-tests-as-root simulations
 
 oracle-linux:
 	CLOUDVIP_TEST_OCI_CLI=no $(IN_LAB) tests/lab/oci/test_oracle_linux.py
