@@ -6,7 +6,7 @@ import ctypes
 import os
 import queue
 import struct
-from typing import Callable, Dict, Iterator, List, Optional, Sequence, Tuple, TypeVar, Union
+from typing import Callable, Dict, Iterator, List, Optional, Sequence, Tuple, TypeVar, Union, cast
 
 from cloudvip.base import crash
 from cloudvip.base.clock import Deadline
@@ -125,7 +125,7 @@ class Trial:
 
     def in_copy(self, connections: Sequence[Connection], work: Callable[[Copy], _Result], is_traced: bool) -> _Result:
         """Return the result of `work` in a fresh copy. connections: all that it will attempt."""
-        answers: "queue.Queue[Union[Tuple[_Result], CopyError]]" = queue.Queue()  # noqa: UP037
+        answers = cast("queue.Queue[Union[Tuple[_Result], CopyError]]", queue.Queue())
 
         def run() -> None:
             try:

@@ -27,11 +27,11 @@ class Case(NamedTuple):
     values: tuple
     shown: tuple
     is_needed: bool
-    beside: dict = {}  # noqa: RUF012
+    beside: dict | None = None
 
 
 def plain(one, other, is_needed, beside=None):
-    return Case((one, other), (str(one).lower(), str(other).lower()), is_needed, beside or {})
+    return Case((one, other), (str(one).lower(), str(other).lower()), is_needed, beside)
 
 
 def entries(name, *addresses, **keys):
@@ -164,7 +164,7 @@ def draw_cluster(draw, place, key, beside):
 @pytest.mark.parametrize(("place", "key"), [(place, key) for place, cases in CASES.items() for key in cases])
 def test_a_change_is_named_with_both_values_and_a_harmful_omission_needs_consent(place, key, seed, tmp_path):
     draw, nodes, case = random.Random(f"{seed} {key}"), Nodes(tmp_path), CASES[place][key]
-    settings, part = draw_cluster(draw, place, key, copy.deepcopy(case.beside))
+    settings, part = draw_cluster(draw, place, key, copy.deepcopy(case.beside or {}))
 
     def text():
         return yaml.safe_dump({f"cloudvip_{name}": value for name, value in settings.items()})
