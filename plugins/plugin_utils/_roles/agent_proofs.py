@@ -98,6 +98,13 @@ def review_checks_before_run(task: Action, *, model: Model, registered: str, nod
     Return the `notes` for the user, whether a service check is `pending`, and the files of `outdated` service checks.
     """
     reports = _check_reports(task, model, registered, node)
+    # The models lack the arguments of commands, so only the nodes' reports show a change there.
+    changed = dict.fromkeys(name for report in reports.values() for name in report["new_checks"])
+    if changed and task.variables.get("site_only_vips"):
+        raise RefusalError(
+            f"cloudvip_checks has changed ({', '.join(changed)}), and vips.yml changes only VIPs. Run site.yml, which "
+            "does everything. Nothing was touched."
+        )
     review = check_trial.review_before_run(model, reports)
     if review.refusals:
         raise RefusalError("\n".join(review.refusals))

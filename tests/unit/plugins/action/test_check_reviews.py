@@ -38,3 +38,11 @@ def test_a_services_health_check_is_installed_only_if_it_passes_on_the_node_that
     assert len(review("")["files"]) == 1
     with pytest.raises(RefusalError, match="fails on vr2: refused"):
         review("refused")
+
+
+def test_the_vips_playbook_refuses_a_check_that_differs_only_on_the_nodes(monkeypatch):
+    task = with_reports(monkeypatch, vr1={"new_checks": []}, vr2={"new_checks": ["page"]})
+    task.variables["site_only_vips"] = True
+
+    with pytest.raises(RefusalError, match=r"cloudvip_checks has changed \(page\).*Run site.yml"):
+        task.act(step="review_checks", model=MODEL, node="vr1", registered="tried")
