@@ -56,9 +56,12 @@ def deployed_model(vips: object, settings: Settings) -> dict[str, Any]:
 
 
 def all_entries(vips: object, settings: Settings) -> tuple[list[object], list[object]]:
-    """Return the valid entries of the VIPs and of the PODs, the generated ones included."""
-    parsed = parse_vips(vips, settings, Problems())
-    return [vip.raw for vip in parsed if not vip.subnet_id], [vip.raw for vip in parsed if vip.subnet_id]
+    """Return the valid entries of the VIPs and of the PODs, the generated ones included. They have no `networks`.
+
+    The callers parse the entries again for their addresses, and thousands of networks would slow that down.
+    """
+    entries = [{**vip.raw, "networks": []} for vip in parse_vips(vips, settings, Problems())]
+    return [each for each in entries if "subnet_id" not in each], [each for each in entries if "subnet_id" in each]
 
 
 def inventory_problems(

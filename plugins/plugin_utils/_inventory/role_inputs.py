@@ -55,7 +55,9 @@ def problems(given: Sequence[Mapping[str, Any]], roles: Iterable[str], failure: 
     :param failure: the exception that Ansible raises for a variable that it cannot evaluate yet
     """
     found = Problems()
-    for name, option in declared_inputs(roles).items():
+    # Any value fits the type `raw`, and evaluating thousands of networks takes a second.
+    typed = {name: option for name, option in declared_inputs(roles).items() if option.get("type") != "raw"}
+    for name, option in typed.items():
         for variables in given:
             try:
                 value = variables.get(name)

@@ -100,12 +100,9 @@ class ClusterInputs:
         task = self._task
         nodes = self.nodes
         shared = ["cloudvip_vips", *(f"cloudvip_{name}" for name, row in TABLE.items() if not row.per_node)]
-        # Evaluate each setting, to fail if it refers to an undefined variable. Otherwise the role's default would
-        # silently replace the setting.
-        for name in ("vips", *TABLE):
-            task.variable(f"cloudvip_{name}")
         others = inputs.other_variables(task.variables, task.variable, nodes, task.hostvars)
         settings = self.settings(predicted=task.check_mode, settings=others)
+        self._evaluate_defaulted(settings)
         roles = ["node", "firewall", "vip_agent", engine_name(settings.engine), cloud_named(settings.cloud).role]
         paths = [*files.host_files(task.variables["ansible_inventory_sources"]), *task.loaded_files()]
         return [
@@ -114,6 +111,14 @@ class ClusterInputs:
             *clusters.differences(nodes, task.hostvars, shared),
             *role_input_problems(task.values, nodes, task.hostvars, filter(None, roles)),
         ]
+
+    def _evaluate_defaulted(self, settings: Settings) -> None:
+        """Fail for a setting that refers to an undefined variable, which the role's default would silently replace."""
+        if not self._vips:
+            self._task.variable("cloudvip_vips")
+        for name, row in TABLE.items():
+            if getattr(settings, name) == row.default:
+                self._task.variable(f"cloudvip_{name}")
 
     def running(self) -> Result:
         """Return the `model` of the configuration deployed on the nodes, or the `problem` that prevents building it."""
@@ -284,9 +289,10 @@ def compare_nodes(
         return {}
     engine = engine_name(engine)
     settings = ClusterInputs(task, cluster, nodes).settings(_ONLY_FOR_NODES)
-    vips, pods = review.all_entries(task.variable("node_vips"), settings)
+    has_virtual_routers = engine_named(engine).has_virtual_routers
+    vips, pods = review.all_entries(task.variable("node_vips") if has_virtual_routers else [], settings)
     result: Result = {}
-    if engine_named(engine).has_virtual_routers:
+    if has_virtual_routers:
         facts = inputs.facts_of(nodes, hostvars, {})
         ids = task.variable("node_virtual_router_ids")
         link = {"cloud": cloud_name(settings.cloud), "interface": settings.interface, "differing": settings.differing}
