@@ -41,7 +41,7 @@ __vip_agent_system_files:
 
 __vip_agent_config_files:
   # The applied model, which only the playbooks read. The list of a run's changes says more than a diff of it would.
-  - {src: model.json.j2, dest: /etc/cloudvip/model.json, mode: "0600"}
+  - {src: model.json.j2, dest: /etc/cloudvip/model.json, mode: "0600", hidden_keys: [model]}
   # Hide two keys in diffs: the elector's URL or command may contain a secret, and `site` (the settings of the last run) repeats it.
   - {src: config.json.j2, dest: /etc/cloudvip/config.json, mode: "0640", hidden_keys: [elector, site]}
   # keepalived does not run the checks as root. Its user stays a reader with any engine, because keepalived still runs during a change of the engine.
