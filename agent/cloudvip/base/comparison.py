@@ -116,10 +116,10 @@ def loses_service(peer: Fitness, holder: Fitness) -> bool:
     return peer.has(SERVICE_FAILS) and not holder.has(SERVICE_FAILS)
 
 
-def serves_more(node: Fitness, other: Fitness) -> bool:
-    """Return whether `node` could take over, and would serve all that `other` does, and more."""
-    serves_less = bool(shortfall(node, other)) or loses_service(node, other)
-    return bool(shortfall(other, node)) and not serves_less and not node.has(*UNABLE)
+def serves_more(candidate: Fitness, rival: Fitness) -> bool:
+    """Return whether `candidate` could take over, and would serve all that `rival` does, and more."""
+    serves_less = bool(shortfall(candidate, rival)) or loses_service(candidate, rival)
+    return bool(shortfall(rival, candidate)) and not serves_less and not candidate.has(*UNABLE)
 
 
 def _with_missed_vips(peer: Fitness, holder: Fitness) -> Fitness:

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from ipaddress import IPv4Network
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, cast
 
 from .._base.losses import LossKind
 from .._base.types import Model
@@ -28,9 +28,7 @@ class Change(NamedTuple):
     @property
     def entry(self) -> ModelEntry:
         """The wanted entry, or else the removed one."""
-        entry = self.after or self.before
-        assert entry is not None
-        return entry
+        return cast("ModelEntry", self.after or self.before)
 
     @property
     def old(self) -> object:

@@ -28,6 +28,8 @@ _PORTS = 28000
 _FIRST_TAG = 0x7000000
 _TOO_LATE = "it was not tried alone in time, and earlier packets may have used up a limit"
 _Result = TypeVar("_Result")
+# What the thread that works in a copy hands back.
+_Answer = Union[Tuple[_Result], CopyError]
 
 
 class TooSlowError(CopyError):
@@ -125,7 +127,7 @@ class Trial:
 
     def in_copy(self, connections: Sequence[Connection], work: Callable[[Copy], _Result], is_traced: bool) -> _Result:
         """Return the result of `work` in a fresh copy. connections: all that it will attempt."""
-        answers = cast("queue.Queue[Union[Tuple[_Result], CopyError]]", queue.Queue())
+        answers = cast("queue.Queue[_Answer[_Result]]", queue.Queue())
 
         def run() -> None:
             try:

@@ -106,7 +106,7 @@ def _flows_in_direction(
         if other or direction == "outbound":
             yield _flow(place, network, direction, other, None, subnet)
     # Each permit is tried with one of the subnets, unless it names its peers.
-    other, subnet = next(iter(beyond.items()))
+    (other, subnet), *_rest = beyond.items()
     for permit in getattr(network, direction, None) or ():
         if permit.peer == ANYWHERE:
             yield _flow(place, network, direction, other, permit, subnet)
@@ -232,7 +232,8 @@ class _Examination:
         open_ones = {flow.place.interface for flow in self._flows if flow not in self._dropped}
         names = sorted({flow.place.interface for flow in dropped} - open_ones)
         if names:
-            rule = next(self._dropped[flow] for flow in dropped if flow.place.interface == names[0])
+            of_first = [flow for flow in dropped if flow.place.interface == names[0]]
+            rule = self._dropped[of_first[0]]
             text = f"all traffic routed through {' and '.join(names)} is dropped by {rule}"
             every = sorted({name for flow in self._flows for name in _interfaces(flow)})
             yield cut_off(self._node, names, text, remedy(rule, every))
