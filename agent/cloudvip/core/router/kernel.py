@@ -8,6 +8,7 @@ from ipaddress import IPv4Network
 from typing import Any, Iterable, List, Mapping, Optional, Sequence, Set, Tuple
 
 from cloudvip.base import nftables, process
+from cloudvip.base.clock import Deadline
 from cloudvip.base.model import Vip
 from cloudvip.base.netdev import Interface, NetdevError, places, swap_dots_and_slashes, sysctl
 from cloudvip.core.mover import Mover
@@ -67,6 +68,12 @@ def has_table(mover: Mover, routing: Routing, interfaces: Sequence[Interface]) -
         return True
     listed = _listed(loaded)
     return bool(listed) and common == loaded.get("lasting") and loaded.get("listed") in (listed, None)
+
+
+def await_apply(mover: Mover, deadline: Deadline) -> None:
+    """Wait until no process is changing the router's kernel state, or until the deadline. Raises OSError."""
+    while mover.state.is_locked(_LOCK) and deadline.remaining() > 0:
+        mover.clock.sleep(0.1)
 
 
 def exempts_ipsec(mover: Mover) -> bool:

@@ -1,8 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Check a router's routes, its nftables table and its connection sync."""
 
+import contextlib
 from typing import Callable, Iterator
 
+from cloudvip.base.clock import Deadline
 from cloudvip.base.findings import Finding, defect, failure, ok, warning
 from cloudvip.base.netdev import NetdevError, swap_dots_and_slashes, sysctl
 from cloudvip.base.process import ProcessError
@@ -17,6 +19,8 @@ _REPAIR = "cloudvip router apply; systemctl status cloudvip-router"
 _NEARLY_FULL = 0.9
 _FULL = 0.99
 _TABLE = "SNAT and isolation"
+# Seconds. A table with thousands of customers takes several to load.
+_LONGEST_REPAIR = 10.0
 
 
 def probe_failure(subject: str, reason: object) -> Finding:
@@ -39,10 +43,12 @@ def examine(node: ExaminedNode) -> Iterator[Finding]:
 
 
 def _persists(node: ExaminedNode, is_wrong: Callable[[], object]) -> bool:
-    """Return whether `is_wrong()` holds both now and a second later, to ignore a change that is in progress."""
+    """Return whether `is_wrong()` holds both now and after the router's service has had its turn to repair it."""
     if not is_wrong():
         return False
     node.mover.clock.sleep(1.0)
+    with contextlib.suppress(OSError):
+        kernel.await_apply(node.mover, Deadline(node.mover.clock, node.at_most(_LONGEST_REPAIR)))
     node.interfaces = node.mover.netdev.read()
     return bool(is_wrong())
 

@@ -406,6 +406,18 @@ def test_with_hundreds_of_customers_doctor_still_reads_the_users_tables_and_noti
     assert any("is not as the configuration says" in text for text in status["obstacles"])
 
 
+def test_a_table_that_takes_seconds_to_load_is_no_obstacle_to_a_takeover(traffic, tmp_path):
+    traffic.configure({1: [customer(1)]}, snat=True, isolated=True)
+    traffic.site.sh("router", "nft add chain inet cloudvip outdated")
+
+    # This holds the lock as long as `router apply` does with thousands of customers.
+    slow_load = "(sleep 5; nft delete chain inet cloudvip outdated) > /dev/null &"
+    traffic.site.sh("router", f"exec 9> {tmp_path}/run/lock-router.; flock 9; {slow_load}")
+
+    status = json.loads(traffic.site.cloudvip("status", "--json"))
+    assert [text for text in status["obstacles"] if "SNAT and isolation" in text] == []
+
+
 def test_a_saved_ruleset_with_customers_can_be_loaded_and_doctor_finds_no_fault(traffic, tmp_path):
     network = customer(1, inbound=[permit("tcp", "80-90", VENDOR)], outbound=[permit("icmp")])
     traffic.configure({1: [network], 2: [customer(2)]}, snat=True, isolated=True)
