@@ -119,7 +119,7 @@ def _add_operations(add: _AddCommand) -> None:
     on.add_argument("--reason", type=_reason, metavar="TEXT", help="shown by the status and the metrics")
     on.add_argument("--prefer", default="", metavar="NODE", help="with Pacemaker, the first choice of target")
     _flag(on, "--check", _CHECK_ONLY)
-    off = maintenance("off", "start the engine and end a standby, if a takeover proves to work")
+    off = maintenance("off", "start the engine and end a standby, if this node is able to take over")
     _flag(off, "--force", "skip the proof, and serve even without quorum; risks a split brain")
     _flag(off, "--check", _CHECK_ONLY)
 

@@ -26,7 +26,7 @@ _INTERFACES_SECONDS = 30.0
 _APPLIED = "interfaces-applied"
 
 _AFTER_CLAIM = (
-    "If the group runs on another node, that node releases it at its next audit, and the cluster starts it on a "
+    "If the group runs on another node, that node releases it within a minute, and the cluster starts it on a "
     "node of its choice."
 )
 _TAKEN = """cloudvip: {1} has group {0}, and both nodes would answer for its addresses. Nothing is claimed.
@@ -197,7 +197,7 @@ def run_reset_damping(call: Invocation) -> int:
     for peer in restarted_nodes(call.mover):
         peer.reset()
     call.mover.log.info("damping: a person ran cloudvip reset-damping")
-    call.output.write("this node has forgotten its failures; each other node counts for itself\n")
+    call.output.write("this node has forgotten its failures; the other nodes keep theirs until you run this there\n")
     return 0
 
 
@@ -413,7 +413,7 @@ def run_router(call: Invocation) -> int:
         configured = settings.routing_of(mover.config()).sync
         if configured:
             sync.serve(mover, configured)
-        call.output.write("the nodes share no connections: see cloudvip_sync_connections\n")
+        call.output.write("connection sync is off in this cluster: see cloudvip_sync_connections\n")
     else:
         change = {"apply": kernel.apply, "close": kernel.disable_forwarding, "remove": kernel.remove}[command]
         call.output.write("".join(f"{line}\n" for line in change(mover)))

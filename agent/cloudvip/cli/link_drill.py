@@ -105,7 +105,9 @@ def _arm(interface: str, seconds: float, clock: Clock) -> float:
             systemctl(["stop", "--no-block", UNIT], _ARMING)
             break
         clock.sleep(_PAUSE)
-    raise process.ProcessError(f"the restoration could not be armed, so the link stays up: journalctl -u {UNIT}")
+    raise process.ProcessError(
+        f"the unit that restores the link is not ready, so the link stays up: journalctl -u {UNIT}"
+    )
 
 
 def _restore(call: Invocation) -> int:

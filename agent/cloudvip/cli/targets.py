@@ -26,7 +26,7 @@ _PAUSE = 0.2
 # Seconds until a node that publishes nothing counts as down.
 _SILENCE = 8.0
 _SILENT = Fitness((UNFIT,), "it does not answer (start it; if it is up, run cloudvip doctor there)", temporary=False)
-_SLOW = Fitness((UNFIT,), "it has not finished examining itself (see cloudvip doctor there)", temporary=False)
+_SLOW = Fitness((UNFIT,), "its self-test has not ended yet (see cloudvip doctor there)", temporary=False)
 
 
 class MoveTargets:

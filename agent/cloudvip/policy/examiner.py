@@ -110,7 +110,7 @@ class Examiner:
         if stored is not None:
             self._finish([VerdictReason(*fields) for fields in stored])
         elif self._limit.remaining() <= 0:
-            self._finish([VerdictReason(f"its examination takes over {_TIMEOUT} s", "see cloudvip doctor there")])
+            self._finish([VerdictReason(f"its self-test takes more than {_TIMEOUT} s", "see cloudvip doctor there")])
 
     def _finish(self, verdict: List[VerdictReason]) -> None:
         self.verdict = verdict

@@ -85,7 +85,7 @@ class EnterMaintenance(MaintenanceTransition):
         found = {group: self._eligible(targets, group) for group in self._config.groups}
         problem = self._withdrawal.quorum_problem()
         if problem:
-            raise MoveError(f"the cluster cannot spare this node: {problem}")
+            raise MoveError(f"the cluster needs this node for its quorum: {problem}")
         for group in self._held():
             # Called to raise MoveError if the cloud is unreachable, because no other node could then claim the group.
             delivered_to(self._mover, self._config, group)

@@ -26,8 +26,9 @@ _PAUSE = 1.0
 _BY_HAND = "taken out of service by hand"
 _LAST_RESORT = "As a last resort, stop the engine and run: cloudvip claim GROUP"
 _RISK = (
-    "--force has skipped the proof (run cloudvip doctor) and needs no quorum. If a missing node is only cut off, both "
-    "serve (split brain) or one is fenced: make sure that it is off. A group with a disk still waits for fencing."
+    "--force has not checked that this node can take over (run cloudvip doctor), and needs no quorum. If a missing "
+    "node is only cut off, both serve (split brain) or one is fenced: make sure that it is off. A group with a disk "
+    "still waits for fencing."
 )
 
 
@@ -42,7 +43,7 @@ class LeaveMaintenance(MaintenanceTransition):
         if not is_withdrawn and withdrawal.is_restored() and not (force and withdrawal.lacks_quorum()):
             return self._done(f"is in service. {UNCHANGED}")
         if self._options.check:
-            return self._done("would return to service" + ("" if force else ", if a takeover proves to work"))
+            return self._done("would return to service" + ("" if force else ", if this node is able to take over"))
         period = self._before or MaintenancePeriod(_BY_HAND, int(mover.clock.now()))
         if is_withdrawn:
             mover.maintenance.enter(period)
@@ -120,8 +121,8 @@ class LeaveMaintenance(MaintenanceTransition):
         with contextlib.suppress(ProcessError):
             self._withdrawal.withdraw()
         return self._failed(
-            f"{cause}\nThis node stays {period}. Remove the cause, and run {LEAVE_COMMAND} again. --force skips the "
-            "proof and needs no quorum, so first make sure that missing nodes are off, or they may serve too"
+            f"{cause}\nThis node stays {period}. Remove the cause, and run {LEAVE_COMMAND} again. --force skips this "
+            "check and needs no quorum, so first make sure that missing nodes are off, or they may serve too"
         )
 
 

@@ -17,7 +17,7 @@ from cloudvip.core.restart_limit import restarted_nodes
 from cloudvip.report.doctor.node import ExaminedNode
 from cloudvip.report.verdict import BROKEN, ENGINE
 
-_REMOVE = "remove the cause named here; the holder serves the group's other VIPs, and tries this one again every minute"
+_REMOVE = "remove the cause named here; the holder serves the group's other VIPs, and retries this one within a minute"
 # The step that locates the VIPs reports a missing object, on every node.
 _REMEDIES = {
     Cause.LINK: "bring the interface up, or attach one and run site.yml; or set its VIPs absent, and run site.yml",

@@ -68,7 +68,7 @@ def test_a_move_waits_for_a_slow_examination_of_a_target_except_at_shutdown(trio
 
     assert target(trio) == "n3"
     assert trio.n2.last_choice
-    with pytest.raises(MoveError, match=r"n3 .*has not finished"):
+    with pytest.raises(MoveError, match=r"n3 .*has not ended yet"):
         target(trio, at_shutdown=True)
 
 
