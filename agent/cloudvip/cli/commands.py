@@ -120,7 +120,7 @@ def _add_operations(add: _AddCommand) -> None:
     on.add_argument("--prefer", default="", metavar="NODE", help="with Pacemaker, the first choice of target")
     _flag(on, "--check", _CHECK_ONLY)
     off = maintenance("off", "start the engine and end a standby, if this node is able to take over")
-    _flag(off, "--force", "skip the proof, and serve even without quorum; risks a split brain")
+    _flag(off, "--force", "skip the takeover check, and serve even without quorum; risks a split brain")
     _flag(off, "--check", _CHECK_ONLY)
 
     text = "forget this node's failed checks, services and claims, and its restarts of other nodes"

@@ -26,8 +26,8 @@ _INTERFACES_SECONDS = 30.0
 _APPLIED = "interfaces-applied"
 
 _AFTER_CLAIM = (
-    "If the group runs on another node, that node releases it within a minute, and the cluster starts it on a "
-    "node of its choice."
+    "If the group runs on another node, that node releases it at its next periodic check, and the cluster starts it "
+    "on a node of its choice."
 )
 _TAKEN = """cloudvip: {1} has group {0}, and both nodes would answer for its addresses. Nothing is claimed.
   To move the group here, run cloudvip release {0} on {1}, and then repeat this command.

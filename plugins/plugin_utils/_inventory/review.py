@@ -60,8 +60,12 @@ def all_entries(vips: object, settings: Settings) -> tuple[list[object], list[ob
 
     The callers parse the entries again for their addresses, and thousands of networks would slow that down.
     """
-    entries = [{**vip.raw, "networks": []} for vip in parse_vips(vips, settings, Problems())]
-    return [each for each in entries if "subnet_id" not in each], [each for each in entries if "subnet_id" in each]
+    plain: list[object] = []
+    pods: list[object] = []
+    for vip in parse_vips(vips, settings, Problems()):
+        entries = pods if vip.subnet_id else plain
+        entries.append({**vip.raw, "networks": []})
+    return plain, pods
 
 
 def inventory_problems(

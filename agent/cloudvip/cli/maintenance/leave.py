@@ -121,8 +121,8 @@ class LeaveMaintenance(MaintenanceTransition):
         with contextlib.suppress(ProcessError):
             self._withdrawal.withdraw()
         return self._failed(
-            f"{cause}\nThis node stays {period}. Remove the cause, and run {LEAVE_COMMAND} again. --force skips this "
-            "check and needs no quorum, so first make sure that missing nodes are off, or they may serve too"
+            f"{cause}\nThis node stays {period}. Remove the cause, and run {LEAVE_COMMAND} again. --force skips the "
+            "takeover check and needs no quorum, so first make sure that missing nodes are off, or they may serve too"
         )
 
 

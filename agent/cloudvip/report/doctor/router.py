@@ -43,7 +43,7 @@ def examine(node: ExaminedNode) -> Iterator[Finding]:
 
 
 def _persists(node: ExaminedNode, is_wrong: Callable[[], object]) -> bool:
-    """Return whether `is_wrong()` holds both now and after the router's service has had its turn to repair it."""
+    """Return whether `is_wrong()` holds now, and still holds after a `router apply` in progress has ended."""
     if not is_wrong():
         return False
     node.mover.clock.sleep(1.0)

@@ -2,16 +2,22 @@
 """Mapped and filtered networks, and their counters, with real packets through the real table."""
 
 import contextlib
+import io
 import json
 import random
 import select
 import socket
+import sys
 from concurrent.futures import ThreadPoolExecutor
 from ipaddress import IPv4Address, IPv4Network
 from itertools import count
 from typing import NamedTuple
 
 import pytest
+from cloudvip import cli
+from cloudvip.base.clock import Clock
+from cloudvip.base.state import State
+from cloudvip.core.mover import Mover
 
 from bench.namespaces import VENDOR, site
 from lab.fabric import ns
@@ -406,16 +412,34 @@ def test_with_hundreds_of_customers_doctor_still_reads_the_users_tables_and_noti
     assert any("is not as the configuration says" in text for text in status["obstacles"])
 
 
-def test_a_table_that_takes_seconds_to_load_is_no_obstacle_to_a_takeover(traffic, tmp_path):
+@pytest.mark.parametrize(("seconds", "is_obstacle"), [(5, False), (3600, True)], ids=["slow", "hung"])
+def test_a_table_that_is_being_loaded_is_an_obstacle_only_if_the_load_hangs(traffic, tmp_path, seconds, is_obstacle):
     traffic.configure({1: [customer(1)]}, snat=True, isolated=True)
     traffic.site.sh("router", "nft add chain inet cloudvip outdated")
+    state = State(str(tmp_path / "run"))
+    output = io.StringIO()
 
-    # This holds the lock as long as `router apply` does with thousands of customers.
-    slow_load = "(sleep 5; nft delete chain inet cloudvip outdated) > /dev/null &"
-    traffic.site.sh("router", f"exec 9> {tmp_path}/run/lock-router.; flock 9; {slow_load}")
+    class LoadingClock(Clock):
+        """A clock that never waits. The load ends when the agent has slept for `seconds`."""
 
-    status = json.loads(traffic.site.cloudvip("status", "--json"))
-    assert [text for text in status["obstacles"] if "SNAT and isolation" in text] == []
+        slept = 0
+
+        def monotonic(self):
+            return super().monotonic() + self.slept
+
+        def sleep(self, pause):
+            if self.slept < seconds <= self.slept + pause:
+                traffic.site.sh("router", "nft delete chain inet cloudvip outdated")
+                load.close()
+            self.slept += pause
+
+    with contextlib.ExitStack() as load, ns.enter(traffic.site.path("router")):
+        load.enter_context(state.lock("router."))
+        mover = Mover(str(tmp_path / "config.json"), state, clock=LoadingClock(), checks_file=str(tmp_path / "checks"))
+        cli.main(["cloudvip", "status", "--json"], output, sys.stderr, lambda: mover)
+
+    obstacles = json.loads(output.getvalue())["obstacles"]
+    assert any("SNAT and isolation" in text for text in obstacles) == is_obstacle
 
 
 def test_a_saved_ruleset_with_customers_can_be_loaded_and_doctor_finds_no_fault(traffic, tmp_path):

@@ -163,7 +163,7 @@ def pacemaker(monkeypatch: pytest.MonkeyPatch) -> list[list[str]]:
 
 @pytest.mark.parametrize(
     ("command", "consequence"),
-    [("claim", "that node releases it within a minute"), ("release", "the next monitor finds it gone")],
+    [("claim", "that node releases it at its next periodic check"), ("release", "the next monitor finds it gone")],
 )
 def test_a_manual_claim_or_release_warns_if_pacemaker_manages_the_vip_group(
     bench: Bench, pacemaker: list[list[str]], command: str, consequence: str

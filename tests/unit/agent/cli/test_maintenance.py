@@ -268,7 +268,7 @@ def test_without_quorum_maintenance_off_fails_within_seconds_and_suggests_force(
 
     assert operator.runs("off") == 1
     assert bench.clock.monotonic() - began < 30
-    assert "--force skips this check and needs no quorum, so first make sure" in operator.saw
+    assert "--force skips the takeover check and needs no quorum, so first make sure" in operator.saw
 
 
 @pytest.mark.parametrize("is_granted", [True, False])
