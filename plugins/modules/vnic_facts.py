@@ -282,9 +282,6 @@ def main() -> None:
     except (instance_metadata.MetadataError, _host.NodeError) as error:
         module.fail_json(msg=str(error))
     else:
-        claims = _host.claims()
-        if claims:
-            fact["claims"] = claims
         further = {address: place for address, place in static.items() if address not in own.values()}
         if further:
             fact["boot_addresses"] = further

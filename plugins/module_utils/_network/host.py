@@ -78,6 +78,7 @@ class Host(NamedTuple):
     :param persistence: which addresses a reboot would restore
     :param mtus: name of the interface -> its present MTU
     :param configured: MAC address -> the entry in config.json of each interface that cloudvip configures
+    :param claims: the VIP groups that the node serves
     """
 
     interfaces: Mapping[str, str]
@@ -99,6 +100,17 @@ class Host(NamedTuple):
     persistence: Persistence = Persistence()
     mtus: Mapping[str, int] = {}
     configured: Mapping[str, Mapping[str, Any]] = {}
+    claims: Sequence[Mapping[str, Any]] = ()
+
+    def node_fact(self) -> Dict[str, Any]:
+        """Return the keys of the fact ``cloudvip_vnic`` that are the same in every cloud."""
+        return {
+            "network_managers": list(self.network_managers),
+            "applied_model": self.applied_model,
+            "site": dict(self.site),
+            "vips": list(self.vips),
+            **({"claims": list(self.claims)} if self.claims else {}),
+        }
 
     def persistence_fact(self, name: str, mac: str, own: str) -> Dict[str, Any]:
         """Return the keys of an interface's fact that say what a reboot would lose. Empty values are omitted."""
@@ -378,4 +390,5 @@ def read_host(run: Run = run_program, config_file: str = CONFIG_FILE) -> Host:
         persistence=_persistence.read(run, addresses, "NetworkManager" in managers, links),
         mtus={name: int(_read(f"/sys/class/net/{name}/mtu") or 0) for name in addresses},
         configured=config.configured,
+        claims=claims(config_file),
     )

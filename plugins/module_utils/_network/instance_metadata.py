@@ -132,10 +132,7 @@ def facts(
         "realm_domain": _needed(region, "realmDomainComponent", "instance/"),
         "availability_domain": instance.get("availabilityDomain") or "",
         **({"fault_domain": instance["faultDomain"]} if instance.get("faultDomain") else {}),
-        "network_managers": list(host.network_managers),
-        "applied_model": host.applied_model,
-        "site": dict(host.site),
-        "vips": list(host.vips),
+        **host.node_fact(),
         "vnics": [interface_fact(entry, host) for entry in interfaces if _has_ipv4(entry)],
     }
 

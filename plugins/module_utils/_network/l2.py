@@ -60,10 +60,7 @@ def gather(host: Host, run: Run = run_program, has_ports: bool = False) -> Dict[
         "tenancy_id": "",
         "region": "",
         "realm_domain": "",
-        "network_managers": list(host.network_managers),
-        "applied_model": host.applied_model,
-        "site": dict(host.site),
-        "vips": list(host.vips),
+        **host.node_fact(),
         "vnics": found,
     }
 
