@@ -18,7 +18,8 @@ SELECT ?= not soak
 # Further arguments of pytest in the lab, such as -k power_cut.
 ARGS =
 # The unit tests that take longest. `make test` leaves them to `make test-more`.
-SIMULATIONS = tests/unit/agent/faults tests/unit/plugins/properties tests/unit/plugins/plugin_utils/_security
+SIMULATIONS = $(addprefix tests/unit/,agent/faults agent/policy agent/supervision roles/keepalived/test_transition.py) \
+  $(addprefix tests/unit/plugins/,properties plugin_utils/_security)
 # How many processes share the tests outside of the lab; with 0, pytest runs them itself.
 PROCESSES = 2
 # How many random faults a campaign has, and how many steps each of its histories. SEED, if set, says which.
