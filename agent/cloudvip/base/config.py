@@ -205,11 +205,22 @@ class Config(NamedTuple):
 
 def read(path: str) -> Any:
     """Load a JSON file that the playbook writes. Raises ConfigError, also if the file is missing."""
+    return decode(read_bytes(path), path)
+
+
+def read_bytes(path: str) -> bytes:
+    """Return the content of a file that the playbook writes. Raises ConfigError, also if the file is missing."""
     try:
-        with open(path, encoding="utf-8") as stream:
-            return json.load(stream)
+        with open(path, "rb") as stream:
+            return stream.read()
     except OSError as error:
         raise ConfigError(f"{path}: {error.strerror}; the playbook writes it") from error
+
+
+def decode(content: bytes, path: str) -> Any:
+    """Decode the JSON of the file at `path`. Raises ConfigError."""
+    try:
+        return json.loads(content.decode("utf-8"))
     except (ValueError, RecursionError) as error:
         raise ConfigError(f"{path}: not JSON: {error}") from error
 

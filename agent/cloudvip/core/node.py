@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any, Callable, Dict, List, Optional, Sequence,
 
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.comparison import Situation
-from cloudvip.base.config import CHECKS_FILE, CONFIG_FILE, Config, ConfigError, read
+from cloudvip.base.config import CHECKS_FILE, CONFIG_FILE, Config, ConfigError, decode, read_bytes
 from cloudvip.base.fitness import Fitness
 from cloudvip.base.log import Log
 from cloudvip.base.model import Cause, Group, Operation, Presence, Result
@@ -54,7 +54,7 @@ class LocalNode:
         self.maintenance = Maintenance(self.state, self.durable)
         self.withheld = Withheld(self.state, self.clock)
         self._connect = connect
-        self._config: Optional[Tuple[Any, Config]] = None
+        self._config: Optional[Tuple[bytes, Config]] = None
         # Seconds for which this node may freeze before an operation stops sending requests: see StallGuard.
         self.stall_limit = 1.0
         # The reason that the history records for claims and releases, if the caller knows one.
@@ -71,10 +71,11 @@ class LocalNode:
         # Lazy import, here and in cloud(): the monitor of a held group runs every few seconds, and needs no cloud.
         from cloudvip.core.config_file import parse
 
-        data = read(self.config_file)
+        # Compare the bytes: the services call this many times a second, and a router's file may have megabytes.
+        content = read_bytes(self.config_file)
         known = self._config
-        if known is None or known[0] != data:
-            known = self._config = data, parse(data, self.config_file)
+        if known is None or known[0] != content:
+            known = self._config = content, parse(decode(content, self.config_file), self.config_file)
         return known[1]
 
     def readable_config(self) -> Optional[Config]:

@@ -4,8 +4,11 @@
 from __future__ import annotations
 
 import copy
+import json
+import os
 from pathlib import Path
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
 from cloudvip.base.config import ConfigError, is_group_name
@@ -110,3 +113,16 @@ def test_a_file_that_is_not_a_json_object_is_refused(tmp_path: Path, text: str) 
 )
 def test_vip_group_names_allow_only_safe_characters(name: str, good: bool) -> None:
     assert is_group_name(name) is good
+
+
+def test_the_file_is_decoded_again_only_after_a_change_of_its_content(bench, monkeypatch) -> None:
+    first = bench.mover.config()
+    with monkeypatch.context() as patched:
+        patched.setattr(json, "loads", Mock(side_effect=AssertionError("decoded again")))
+        assert bench.mover.config() is first
+
+    written = bench.config_file.stat()
+    bench.config_file.write_text(bench.config_file.read_text().replace("pod1", "pod9"))
+    os.utime(bench.config_file, ns=(written.st_atime_ns, written.st_mtime_ns))
+
+    assert "pod9" in [vip.name for vip in bench.mover.config().groups["main"].vips]
