@@ -76,11 +76,11 @@ def served_networks(node: ExaminedNode, routing: Routing) -> List[ServedNetwork]
         for network in subnet.networks
     ]
     own = _own_addresses(node)
-    return [
+    places = (
         ServedNetwork(name, network, name_of(node.interfaces, vip), via, _hosts(network, own))
         for name, network, vip, via in found
-        if _hosts(network, own)
-    ]
+    )
+    return [place for place in places if place.hosts]
 
 
 def examine(node: ExaminedNode, routing: Routing, partners: Dict[str, List[str]]) -> Iterator[Tuple[str, Finding]]:
@@ -96,9 +96,9 @@ def examine(node: ExaminedNode, routing: Routing, partners: Dict[str, List[str]]
 
     def paths(place: ServedNetwork, network: IPv4Network) -> List[_Path]:
         """Return sample paths from the part of `place` that is within `network` to the other interfaces' subnets."""
-        part = network if network.prefixlen > place.network.prefixlen else place.network
+        hosts = _hosts(network, own) if network.prefixlen > place.network.prefixlen else place.hosts
         peers = [(peer, other) for other in partners[place.interface] if other in first for peer in first[other].hosts]
-        return [_Path(host, place.interface, *peer) for host in _hosts(part, own) for peer in peers]
+        return [_Path(host, place.interface, *peer) for host in hosts for peer in peers]
 
     # Foreign routes only explain a failure, and a search of a full routing table is too slow for every probe.
     if node.only_failures and not _broken({path for place in places for path in paths(place, place.network)}, mark):
@@ -171,7 +171,7 @@ def _own_addresses(node: ExaminedNode) -> Set[str]:
 
 def _hosts(network: IPv4Network, own: Set[str]) -> Tuple[str, ...]:
     ends = (network[1], network[-2]) if network.num_addresses > 2 else (network[0],)
-    return tuple(str(host) for host in ends if str(host) not in own)
+    return tuple(host for host in map(str, ends) if host not in own)
 
 
 def _attached(node: ExaminedNode, subnet: IPv4Network) -> List[str]:
