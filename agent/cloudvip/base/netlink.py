@@ -24,7 +24,7 @@ WITH_POLICIES: Mapping[int, int] = {**_GROUPS, NETLINK_XFRM: 0x8}
 # What an event means: nothing to us, a change that may need a repair, or one of a link or its own IPv4 address.
 FOREIGN, OTHER, INTERFACE = range(3)
 # The least seconds between two reads, so that a stream of events is read in batches. The first event is read at once.
-_PAUSE = 0.02
+_PAUSE = 0.05
 # The socket option SO_RCVBUFFORCE.
 _SET_BUFFER = 33
 # Size of the receive buffer in bytes. The default overflows with a hundred link events.
@@ -114,8 +114,11 @@ class NetlinkWatcher:
 def attributes(data: bytes) -> Dict[int, bytes]:
     """Split netlink data into attributes by type. Each value includes the attribute's header and padding."""
     found = {}
-    while data:
-        length, kind = _ATTRIBUTE.unpack_from(data)
-        length += -length % 4
-        found[kind & 0x3FFF], data = data[:length], data[length:]
+    start = 0
+    size = len(data)
+    while start < size:
+        length, kind = _ATTRIBUTE.unpack_from(data, start)
+        end = start + length + -length % 4
+        found[kind & 0x3FFF] = data[start:end]
+        start = end
     return found
