@@ -70,6 +70,10 @@ _SETTINGS = ("forwarding", "rp_filter", "accept_local", "route_localnet", "src_v
 _IPV6_FORWARDING = "ipv6/conf/all/forwarding"
 
 
+class TooManyRoutesError(CopyError):
+    """The node has more routes than a copy takes."""
+
+
 class Device(NamedTuple):
     number: int
     name: str
@@ -116,6 +120,20 @@ class Network(NamedTuple):
         unchecked = {f"ipv4/conf/{name}/rp_filter": "0" for name in ("all", *(link.name for link in self.links))}
         # A new namespace inherits these settings, and only a change of `all` reaches the interfaces.
         return self._replace(routes=[], rules=[], settings={"ipv4/ip_forward": "0", **forwarding, **unchecked})
+
+    def without_unused_links(self) -> "Network":
+        """Return the network without the interfaces that have neither an address nor a route, and their settings."""
+        addressed = {_ADDRESS.unpack_from(body)[-1] for body in self.addresses}
+        routes = b"".join(self.routes)
+        unused = {
+            link.name
+            for link in self.links
+            if link.number not in addressed and attribute(_OUTGOING, struct.pack("=I", link.number)) not in routes
+        }
+        return self._replace(
+            links=[link for link in self.links if link.name not in unused],
+            settings={path: value for path, value in self.settings.items() if path.split("/")[-2] not in unused},
+        )
 
     def without_source_check(self) -> "Network":
         return self._replace(settings={path: "0" if "rp_filter" in path else on for path, on in self.settings.items()})
@@ -275,7 +293,7 @@ def _routes(family: int) -> List[bytes]:
     """Return the routes of all tables, those to the links first, because the others need them."""
     listed = list(itertools.islice(messages.dump(ROUTE, _GET_ROUTE, _header(family)), _MOST_ROUTES + 1))
     if len(listed) > _MOST_ROUTES:
-        raise CopyError(f"the node has more than {_MOST_ROUTES:,} routes")
+        raise TooManyRoutesError(f"the node has more than {_MOST_ROUTES:,} routes")
     found: List[Tuple[bool, bytes]] = []
     for body in listed:
         of_family, _length, table, protocol, _scope, _kind, flags = _ROUTE.unpack_from(body)

@@ -36,10 +36,14 @@ class Snapshot(NamedTuple):
         return [each for each in self._sets() if each.address_length]
 
     def fingerprint(self, addresses: Collection[bytes]) -> str:
-        """Return a digest of all that concerns packets with these addresses. A ban of another address keeps it."""
+        """Return a digest of all that concerns packets with these addresses.
+
+        A ban of another address keeps it, and so does a container's interface to which nothing is routed.
+        """
         members = [sorted(each.members(addresses).items()) for each in self.address_sets]
         # Our own rules follow from the configuration, and change for a moment in each takeover.
-        parts = (self._replace(tables=self.foreign_tables), list(map(str, self.tables)), members)
+        lasting = self._replace(tables=self.foreign_tables, network=self.network.without_unused_links())
+        parts = (lasting, list(map(str, self.tables)), members)
         return hashlib.sha256(repr(parts).encode("utf-8", "replace")).hexdigest()
 
     def completed(self) -> "Snapshot":

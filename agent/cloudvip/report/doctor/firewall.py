@@ -14,6 +14,7 @@ from cloudvip.base.findings import Finding, Level, untested
 from cloudvip.base.fitness import Loss
 from cloudvip.base.netcopy import snapshot
 from cloudvip.base.netcopy.messages import CopyError
+from cloudvip.base.netcopy.network import TooManyRoutesError
 from cloudvip.base.netcopy.packets import family_of, packed
 from cloudvip.base.netcopy.snapshot import OWN_TABLE, Snapshot
 from cloudvip.base.netcopy.traffic import PARTLY, Judgement, TrafficClass, first_addresses
@@ -22,6 +23,7 @@ from cloudvip.base.netdev import name_of
 from cloudvip.report.doctor.node import ExaminedNode
 
 _FILE = "firewall-"
+_TOO_LARGE = _FILE + "too-large"
 # Seconds for all copies of one step. The health service's watchdog allows it 60.
 _SECONDS = 15.0
 # Seconds for which a result is kept at most. A fingerprint misses the time of day, and all but the first clients.
@@ -84,7 +86,7 @@ def remembered(
 
     traffics: returns what `work` tries. is_routed: that passes the router's table.
     """
-    found = as_holder(node)
+    found = _unless_too_large(node)
     addresses = first_addresses(traffics(), set(found.network.own_addresses)) if found.address_sets else []
     with copying():
         file = os.stat(node.config_file)
@@ -103,6 +105,23 @@ def remembered(
     if "error" in stored:
         raise CopyError(stored["error"])
     return stored["result"]
+
+
+def _unless_too_large(node: ExaminedNode) -> Snapshot:
+    """Return as_holder(). The health service does not count a full routing table again for _KEPT seconds."""
+    now = node.mover.clock.monotonic()
+    stored = node.state.read(_TOO_LARGE)
+    if stored and node.only_failures and 0 <= now - stored["at"] < _KEPT:
+        raise TooManyRoutesError(stored["error"])
+    try:
+        found = as_holder(node)
+    except TooManyRoutesError as error:
+        with contextlib.suppress(OSError):
+            node.state.write(_TOO_LARGE, {"at": now, "error": str(error)})
+        raise
+    with contextlib.suppress(OSError):
+        node.state.remove(_TOO_LARGE)
+    return found
 
 
 def in_doubt(subject: str, what: str, judgement: Judgement) -> Finding:

@@ -250,6 +250,17 @@ def test_a_large_blocklist_bans_in_the_copy_too_and_only_a_ban_of_our_clients_ch
     assert fingerprint_after("203.0.113.1") == fingerprint_after("203.0.113.9") != fingerprint_after(CLIENT)
 
 
+@pytest.mark.parametrize("use", ["address add 203.0.113.1/32 dev guest", "route add 203.0.113.1/32 dev guest"])
+def test_an_interface_counts_for_the_fingerprint_only_with_an_address_or_a_route(node, use):
+    def fingerprint_after(command):
+        node.run("sh", "-ec", command)
+        with ns.enter(f"{node.name}-node"):
+            return snapshot.read([socket.AF_INET]).fingerprint([])
+
+    assert fingerprint_after("true") == fingerprint_after("ip link add guest up type veth peer name its-peer")
+    assert fingerprint_after(f"ip {use}") != fingerprint_after("ip link set guest mtu 1400")
+
+
 def test_a_table_of_several_transactions_keeps_its_order_and_its_anonymous_sets(node, monkeypatch):
     monkeypatch.setattr("cloudvip.base.netcopy.tables._PER_TRANSACTION", 3)
     load(node, *(f"tcp dport {{ {port}, {port + 1} }} accept" for port in range(1000, 1020, 2)), "tcp dport != 80 drop")
