@@ -46,6 +46,7 @@ class Routers:
         (_INVENTORY / "hosts.yml").write_text(yaml.safe_dump(hosts), encoding="utf-8")
         self._file = _INVENTORY / "group_vars" / "vrouters.yml"
         self._settings = {**yaml.safe_load(self._file.read_text(encoding="utf-8")), "cloudvip_engine": engine}
+        self._first_customer = self._settings["cloudvip_vips"][1]["networks"][0]
         new_lab("--topology", "customers", "--nodes", str(len(NODES)))
         self.control = Control()
         self.play("site.yml", 1)
@@ -62,7 +63,14 @@ class Routers:
             }
             for n in range(1, customers)
         ]
-        self._settings["cloudvip_vips"][1]["networks"][1:] = more
+        return self._play(playbook, [self._first_customer, *more])
+
+    def remove_customers(self) -> None:
+        """Write an empty list: a run refuses to remove many networks that are only left out."""
+        self._play("playbooks/vips.yml", [])
+
+    def _play(self, playbook: str, networks: list[dict[str, Any]]) -> float:
+        self._settings["cloudvip_vips"][1]["networks"] = networks
         self._file.write_text(yaml.safe_dump(self._settings), encoding="utf-8")
         began = time.monotonic()
         host("ansible-playbook", playbook, "--inventory", str(_INVENTORY))
@@ -130,6 +138,7 @@ def routers(count: int) -> list[Measure]:
     runs: dict[int, list[float]] = {1: [], _CUSTOMERS: []}
     cuts: dict[int, list[tuple[float, float, float]]] = {0: [], _CONNECTIONS: []}
     for customers in (_CUSTOMERS, 1):
+        pair.remove_customers()
         pair.play("playbooks/vips.yml", customers)
         runs[customers] += [pair.play("playbooks/vips.yml", customers + 1 + added) for added in range(count)]
     turns(count, lambda: cuts[0].append(pair.cut_power(0)), lambda: cuts[_CONNECTIONS].append(pair.with_connections()))
