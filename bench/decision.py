@@ -20,8 +20,6 @@ _SETTLE = "crm_resource --wait --timeout=60s"
 _MONITOR_SECONDS = 5
 # The length of a round of the health service.
 _ROUND_SECONDS = 2
-# The duration of a call of the API while a link is lost.
-_CALL_MS = 150
 _AGENT = "OCF_ROOT=/usr/lib/ocf OCF_RESKEY_group=main /usr/lib/ocf/resource.d/cloudvip/vips"
 _IS_RECORDING = '[ "$(ls /run/cloudvip/events)" ] || pgrep -f "cloudvip histor[y]" >&2'
 _UNTIL_RECORDED = f"timeout 30 sh -c 'while {_IS_RECORDING}; do sleep 0.05; done'"
@@ -117,33 +115,11 @@ def _move(site: Site, phase: float) -> float:
     return int(site.run(f"sleep {phase * _ROUND_SECONDS} && {timed}", _holder(site))) / 1e6
 
 
-def _in_turns(before: Site, now: Site, repetitions: int, trial: Callable[[Site, float], float]) -> list[Series]:
-    """Return the results of a trial with this version and with the release. Its phases are spread evenly."""
-    took: dict[Site, list[float]] = {now: [], before: []}
-    for number in range(repetitions):
-        for site in (now, before) if number % 2 else (before, now):
-            took[site].append(trial(site, number / repetitions))
-    return [Series(tuple(each), "ms") for each in took.values()]
-
-
-def _lost_links(before: Site, now: Site, repetitions: int) -> list[Measure]:
-    """Measure the outage of a lost link. It may take one call longer, because the standby first asks the API."""
-    for site in (before, now):
-        site.lab("api", "add", "--service", "api", "--latency", f"{_CALL_MS}ms")
-    ours, theirs = _in_turns(before, now, repetitions, partial(_drill, kind="linkdown"))
-    for site in (before, now):
-        site.lab("api", "clear")
-    with_call = Series(tuple(outage + _CALL_MS for outage in theirs.values), "ms")
-    return [
-        Measure(f"outage of a lost link at {_CALL_MS} ms per call, {now.engine}", BASELINE, ours, theirs, None),
-        Measure("  the same", f"{BASELINE} and one call", ours, with_call, RELEASE_BUDGET),
-    ]
-
-
 def engines(before: Site, now: Site, repetitions: int) -> list[Measure]:
-    """Measure a power cut, a planned move and a lost link with each engine, alternating between the versions."""
+    """Measure a power cut, a lost link and a planned move with each engine, alternating between the versions."""
     trials: dict[str, Callable[[Site, float], float]] = {
         "outage of a power cut": partial(_drill, kind="kill"),
+        "outage of a lost link": partial(_drill, kind="linkdown"),
         "duration of a planned move": _move,
     }
     found = []
@@ -152,7 +128,10 @@ def engines(before: Site, now: Site, repetitions: int) -> list[Measure]:
             site.engine = engine
             site.play()
         for name, trial in trials.items():
-            ours, theirs = _in_turns(before, now, repetitions, trial)
+            took: dict[Site, list[float]] = {now: [], before: []}
+            for number in range(repetitions):
+                for site in (now, before) if number % 2 else (before, now):
+                    took[site].append(trial(site, number / repetitions))
+            ours, theirs = (Series(tuple(each), "ms") for each in took.values())
             found.append(Measure(f"{name}, {engine}", BASELINE, ours, theirs, RELEASE_BUDGET))
-        found += _lost_links(before, now, repetitions)
     return found
