@@ -124,6 +124,7 @@ class Network(NamedTuple):
     def without_unused_links(self) -> "Network":
         """Return the network without the interfaces that have neither an address nor a route, and their settings."""
         addressed = {_ADDRESS.unpack_from(body)[-1] for body in self.addresses}
+        # Searching the bytes is quicker than parsing thousands of routes. A false match only keeps an interface.
         routes = b"".join(self.routes)
         unused = {
             link.name

@@ -38,7 +38,7 @@ class Snapshot(NamedTuple):
     def fingerprint(self, addresses: Collection[bytes]) -> str:
         """Return a digest of all that concerns packets with these addresses.
 
-        A ban of another address keeps it, and so does a container's interface to which nothing is routed.
+        The digest ignores bans of other addresses, and interfaces that have neither an address nor a route.
         """
         members = [sorted(each.members(addresses).items()) for each in self.address_sets]
         # Our own rules follow from the configuration, and change for a moment in each takeover.

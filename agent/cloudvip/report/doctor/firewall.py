@@ -5,6 +5,7 @@ A copy costs more CPU than an idle node may spend. So a result is kept until som
 """
 
 import contextlib
+import math
 import os
 import socket
 from typing import Any, Callable, Iterable, List, Mapping, NamedTuple, Sequence
@@ -108,11 +109,14 @@ def remembered(
 
 
 def _unless_too_large(node: ExaminedNode) -> Snapshot:
-    """Return as_holder(). The health service does not count a full routing table again for _KEPT seconds."""
+    """Return as_holder(). Raises CopyError.
+
+    Finding too many routes is slow, so the health service's probe reuses that error for _KEPT seconds.
+    """
     now = node.mover.clock.monotonic()
-    stored = node.state.read(_TOO_LARGE)
-    if stored and node.only_failures and 0 <= now - stored["at"] < _KEPT:
-        raise TooManyRoutesError(stored["error"])
+    stored = node.state.read(_TOO_LARGE) or {}
+    if node.only_failures and 0 <= now - stored.get("at", -math.inf) < _KEPT:
+        raise TooManyRoutesError(stored.get("error", ""))
     try:
         found = as_holder(node)
     except TooManyRoutesError as error:

@@ -31,3 +31,13 @@ def test_only_the_health_service_skips_the_copy_and_only_for_ten_minutes_after_t
         bench.clock.sleep(31)
 
     assert read.call_count == reads
+
+
+def test_a_damaged_record_of_too_many_routes_is_ignored(bench, monkeypatch):
+    monkeypatch.setattr(snapshot, "read", Mock(side_effect=CopyError("read again")))
+    bench.state.write("firewall-too-large", {"error": "too many routes"})
+    node = ExaminedNode(bench.mover, bench.mover.config(), Deadline(bench.clock, math.inf))
+    node.only_failures = True
+
+    with pytest.raises(CopyError, match="read again"):
+        remembered(node, "ports", tuple, Mock())
