@@ -1,7 +1,7 @@
 ---
 namespace: cloudvip
 name: ha
-version: 0.9.0
+version: 0.10.0
 readme: README.md
 authors:
   - The cloudvip authors

@@ -19,6 +19,7 @@ _PLUGINS = "ansible_collections.cloudvip.ha.plugins"
 _WITH_MODULE = ("check_trial", "on_controller", "with_firewall_trial")
 ACTIONS = sorted(path.stem for path in ROOT.glob("plugins/action/[a-z]*.py") if path.stem not in _WITH_MODULE)
 _PARAMETER = re.compile(r"(?m)^:param (\w+): (.*(?:\n +.*)*)")
+_VERSION_ADDED = re.compile(r"(?m)^version_added: (.+)")
 _COMMON = {
     "model": "the cluster's model, which the role `node` builds",
     "nodes": "the nodes of the cluster",
@@ -81,7 +82,7 @@ def _documentation(name: str) -> dict[str, Any]:
     return {
         "module": name,
         "short_description": f"{title.removesuffix('.')} (internal)",
-        "version_added": "0.9.0",
+        "version_added": _version_added(name),
         "author": "The cloudvip authors (!UNKNOWN)",
         "description": [*map(_marked_up, filter(None, [rest, *paragraphs])), "Internal to the collection."],
         "options": {
@@ -89,6 +90,14 @@ def _documentation(name: str) -> dict[str, Any]:
             **_options(steps, inspect.getdoc(module.ActionModule) or ""),
         },
     }
+
+
+def _version_added(name: str) -> str:
+    """Return the version that the action's page has already, or the collection's version for a new action."""
+    page = MODULES / f"{name}.py"
+    if page.exists():
+        return str(_VERSION_ADDED.findall(page.read_text(encoding="utf-8"))[0])
+    return str(yaml.safe_load((ROOT / "galaxy.yml").read_text(encoding="utf-8"))["version"])
 
 
 def _options(steps: Mapping[str, Callable[..., Any]], of_class: str) -> dict[str, Any]:

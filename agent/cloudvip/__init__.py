@@ -14,4 +14,4 @@ base     the model, files, interfaces, processes, HTTP
 Every import delays a takeover, so modules that a takeover does not need are imported inside the functions using them.
 """
 
-VERSION = "0.9.0"
+VERSION = "0.10.0"

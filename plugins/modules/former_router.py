@@ -7,7 +7,7 @@ DOCUMENTATION = r"""
 module: former_router
 short_description: Find out whether a node that is no longer a router has to stop forwarding
   (internal)
-version_added: 0.9.0
+version_added: 0.10.0
 author: The cloudvip authors (!UNKNOWN)
 description:
   - Returns the C(command) that stops it, or an empty list. Nothing is changed.

@@ -7,7 +7,7 @@ DOCUMENTATION = r"""
 module: handover
 short_description: Plan how a node hands its VIPs over to the others, and wait until they serve
   them (internal)
-version_added: 0.9.0
+version_added: 0.10.0
 author: The cloudvip authors (!UNKNOWN)
 description:
   - 'Nothing is changed: the playbook''s next tasks carry the plan out.'

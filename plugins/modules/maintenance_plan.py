@@ -7,7 +7,7 @@ DOCUMENTATION = r"""
 module: maintenance_plan
 short_description: Validate the request to begin or end a node's maintenance, and refuse an
   unsafe one (internal)
-version_added: 0.9.0
+version_added: 0.10.0
 author: The cloudvip authors (!UNKNOWN)
 description:
   - 'Nothing is changed: the playbook''s next tasks carry the plan out.'

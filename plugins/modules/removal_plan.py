@@ -6,7 +6,7 @@
 DOCUMENTATION = r"""
 module: removal_plan
 short_description: Plan the removal of a node from its cluster, and refuse an unsafe one (internal)
-version_added: 0.9.0
+version_added: 0.10.0
 author: The cloudvip authors (!UNKNOWN)
 description:
   - 'Nothing is changed: the playbook''s next tasks carry the plan out.'

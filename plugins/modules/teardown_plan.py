@@ -7,7 +7,7 @@ DOCUMENTATION = r"""
 module: teardown_plan
 short_description: Choose the cluster to tear down, list what it would lose, and summarise the
   outcome (internal)
-version_added: 0.9.0
+version_added: 0.10.0
 author: The cloudvip authors (!UNKNOWN)
 description:
   - 'Nothing is changed: the playbook''s next tasks carry the plan out.'
