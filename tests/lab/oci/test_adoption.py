@@ -18,7 +18,8 @@ def test_a_cluster_built_from_oracles_tutorials_is_adopted_without_a_lost_packet
         play = cluster.converge()
 
     assert cluster.ids() == {**before, NEW_VIP["address"]: ANY}
-    assert f"interfaces ens5, ens6 of {OWNER} now configured by cloudvip" in play.output
+    for interface in ("ens5", "ens6"):
+        assert f"{cluster.name}: interface {interface} of {OWNER} now configured by cloudvip" in play.listed
     assert {node: pid(cluster, node) for node in cluster.nodes} == {**dict.fromkeys(cluster.nodes, 0), OWNER: process}
     assert set(lab.holders().values()) == {OWNER}
     assert all(cluster.carriers(vip["address"]) == [OWNER] for vip in (*DEMO_VIPS, NEW_VIP))

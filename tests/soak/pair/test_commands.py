@@ -77,7 +77,7 @@ def test_a_pipe_is_refused_a_password_is_hidden_and_the_teardown_asks_with_the_c
 
     refused = cluster.play("site.yml", *VERBOSE)
     assert (refused.returncode, any(refused.changed.values())) == (2, False)
-    assert "write command: /bin/sh -c 'COMMAND'" in refused.output
+    assert "write command as a list of three items: /bin/sh, -c" in refused.output
     cluster.settings["cloudvip_checks"][0]["command"] = f"/bin/sh -c '{PIPE}'"
     with without_loss(cluster):
         cluster.run("site.yml", *VERBOSE)
