@@ -207,7 +207,7 @@ sanity: setup
 	python -m tools.sanity
 
 # Every ansible-core that is supported, each with a Python that it runs on. Those that PATH lacks are left out.
-matrix:
+matrix: .cache/firewalls
 	@tools/bootstrap dev
 	tox
 
