@@ -52,17 +52,22 @@ class Target:
 
 @dataclass(frozen=True)
 class Sample:
-    """One probe packet, with times in monotonic ns. `by` is the first host that replied, `others` any further ones."""
+    """One probe packet, with times in monotonic ns. `by` is the first host that replied, `others` any further ones.
+
+    `stalled` is the part of the round trip in which the probe missed its own schedule. The nodes share its machine, so
+    they could not run either.
+    """
 
     sequence: int
     sent: int
     answered: int | None = None
     by: str | None = None
     others: tuple[str, ...] = ()
+    stalled: int = 0
 
     @property
     def late(self) -> bool:
-        return self.answered is not None and self.answered - self.sent > LATE_AFTER_NS
+        return self.answered is not None and self.answered - self.sent - self.stalled > LATE_AFTER_NS
 
     @property
     def ok(self) -> bool:
@@ -262,7 +267,15 @@ class Probe:
         index = self.targets.index(target)
         sent = self._sent[index]
         answers = self._answers[index]
-        return [_sample(n, sent[n], answers.get(n, ())) for n in range(bisect_left(sent, since), len(sent))]
+        numbers = range(bisect_left(sent, since), len(sent))
+        return [make_sample(n, sent, answers.get(n, ()), self._interval) for n in numbers]
+
+    def wait_for_replies(self) -> None:
+        """Wait until the probe has run for another IN_FLIGHT_NS, or has stopped. Time in a stall does not count."""
+        sent = self._sent[0]
+        enough = len(sent) + IN_FLIGHT_NS / self._interval
+        while len(sent) <= enough and self._thread and self._thread.is_alive():
+            time.sleep(self._interval / NS_PER_S)
 
     def measure(self, target: Target, since: int = 0) -> Measurement:
         return analyse(self.samples(target, since))
@@ -331,8 +344,12 @@ class Probe:
         )
 
 
-def _sample(sequence: int, sent: int, answers: Sequence[tuple[int, str]]) -> Sample:
+def make_sample(sequence: int, sent: Sequence[int], answers: Sequence[tuple[int, str]], interval: int) -> Sample:
+    """Return a packet's Sample, from the send times of the target's packets, and its replies' times and hosts."""
     if not answers:
-        return Sample(sequence, sent)
+        return Sample(sequence, sent[sequence])
     (answered, by), *more = answers
-    return Sample(sequence, sent, answered, by, tuple(dict.fromkeys(host for _, host in more if host != by)))
+    others = tuple(dict.fromkeys(host for _, host in more if host != by))
+    running = (bisect_left(sent, answered, sequence) - sequence) * interval
+    stalled = max(0, answered - sent[sequence] - running)
+    return Sample(sequence, sent[sequence], answered, by, others, stalled)

@@ -11,7 +11,7 @@ import time
 from lab import paths
 from lab.connections import held
 from lab.fabric import ns
-from lab.probe import IN_FLIGHT_NS, NS_PER_S, Probe, analyse, client_socket, plan_targets
+from lab.probe import NS_PER_S, Probe, analyse, client_socket, plan_targets
 from tests.lab.support.lab import wait_until
 
 
@@ -60,7 +60,7 @@ class Traffic:
     def measured(self):
         """Return each target's Measurement from `since` until now, by name."""
         now, probe = time.monotonic_ns(), self._probe
-        time.sleep(IN_FLIGHT_NS / NS_PER_S)
+        probe.wait_for_replies()
         found = {t.name: analyse([s for s in probe.samples(t, self.since) if s.sent < now]) for t in probe.targets}
         assert all(each.sent for each in found.values())
         return found
@@ -100,8 +100,9 @@ def without_loss(cluster, without=()):
     holders = {address: node for address, node in cluster.lab.holders().items() if address not in without}
     with Traffic(cluster, without=without) as traffic:
         yield
-        assert traffic.lost() == {}
-        assert min(each.sent for each in traffic.measured().values()) > 500
+        measured = traffic.measured()
+    assert {name: each for name, each in measured.items() if each.lost} == {}
+    assert min(each.sent for each in measured.values()) > 500
     assert holders.items() <= cluster.lab.holders().items()
 
 

@@ -69,6 +69,13 @@ def test_an_answer_that_takes_more_than_a_second_counts_as_lost() -> None:
     assert measured.longest == Outage(2 * TICK, 3 * TICK, 3 * TICK, 1, "a", "a")
 
 
+@pytest.mark.parametrize(("gap_ms", "late"), [(10, True), (50, False)], ids=["a hung node", "a starved machine"])
+def test_an_answer_is_late_only_if_the_probe_itself_ran_for_more_than_a_second(gap_ms: int, late: bool) -> None:
+    sent = range(0, 2 * NS_PER_S, gap_ms * NS_PER_MS)
+    sample = probe.make_sample(0, sent, [(1700 * NS_PER_MS, "a")], TICK)
+    assert (sample.late, sample.ok) == (late, not late)
+
+
 def test_a_measurements_resolution_is_the_longest_gap_between_sent_probes() -> None:
     assert probe.analyse([Sample(0, 0, 1, "a"), Sample(1, TICK, None), Sample(2, 5 * TICK, None)]).resolution_ms == 40
 
