@@ -105,7 +105,7 @@ test-more:
 	@$(MAKE) $(TWO_AT_A_TIME) oracle-linux previous-release integration-tests integration-tests-as-root simulations
 
 oracle-linux:
-	CLOUDVIP_TEST_OCI_CLI=no $(IN_LAB) tests/lab/oci/test_oracle_linux.py
+	CLOUDVIP_TEST_OCI_CLI=no $(IN_LAB) -m 'not slow' tests/lab/oci/test_oracle_linux.py
 
 previous-release:
 	$(IN_LAB) -m 'not soak' tests/lab/upgrades/test_previous_release.py

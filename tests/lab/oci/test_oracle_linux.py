@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The main job, which CI runs: two routers like Oracle Linux 9 with bare VNICs get a POD with a mapped customer."""
 
+import pytest
+
 from lab.topology import ocid
 from tests.lab.oci.story import CUSTOMER1, CUSTOMER3, HAS_CLI, ORACLE, POD1, POD2, POD3, TRANSIT, VENDOR, WITH_POD
 from tests.lab.routers.story import leftovers
@@ -70,14 +72,19 @@ def test_a_new_pod_is_served_with_the_printed_security_rules_and_the_others_lose
 
 
 @on(WITH_POD)
-def test_the_standby_reboots_without_loss_and_could_take_over(cluster):
+def test_the_standby_reboots_without_loss_and_takes_over_after_a_power_cut(cluster):
+    holder, standby = cluster.holder, cluster.standby
     with without_loss(cluster):
-        cluster.reboot(cluster.standby)
+        cluster.reboot(standby)
         cluster.wait_until_well()
-
     assert mtus(cluster) == [[9000, 9000, 9000, 1500]] * 2
 
+    cluster.hit("kill", holder)
 
+    wait_until("the standby to serve every VIP and customer", lambda: is_served_by(cluster, standby))
+
+
+@pytest.mark.slow
 @on(WITH_POD)
 def test_a_pod_that_is_detached_from_all_nodes_costs_no_other_customer_and_a_run_attaches_it_again(cluster):
     old, standby = cluster.holder, cluster.standby

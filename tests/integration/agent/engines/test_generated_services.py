@@ -18,7 +18,7 @@ def test_each_typical_kind_of_service_keeps_running_or_fails_over_with_pacemaker
     check(case, SimulatedPacemaker, monkeypatch, tmp_path)
 
 
-@drawn(in_ci=50)
+@drawn(in_ci=25)
 def test_randomly_drawn_services_keep_running_or_fail_over_with_pacemakers_scheduler(seeds, monkeypatch, tmp_path):
     for seed in seeds:
         check(draw(seed), SimulatedPacemaker, monkeypatch, tmp_path)

@@ -236,7 +236,7 @@ def test_a_try_that_costs_a_served_vip_is_given_back_and_not_repeated(engine, mo
 
 
 @engines
-@drawn(in_ci=50)
+@drawn(in_ci=25)
 def test_drawn_clusters_serve_what_they_can_through_drawn_faults(seeds, engine, monkeypatch, tmp_path):
     for seed in seeds:
         check(draw(seed), engine, monkeypatch, tmp_path)

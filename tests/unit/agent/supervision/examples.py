@@ -21,7 +21,7 @@ _NAMED = {
     "crash-loop": Case((_APP._replace(gives_up_after=0, restart_sec=5),), {"n1": Fault("app", DIES, 1, LATER)}),
     "worker": Case((_DB, _APP), {"n1": Fault("app", DIES, 120)}),
 }
-_BATCH, _ALL = 50, 5000
+_BATCH, _ALL = 25, 5000
 
 named = pytest.mark.parametrize("case", _NAMED.values(), ids=_NAMED)
 

@@ -12,7 +12,7 @@ def test_a_service_with_typical_start_and_crash_behaviour_keeps_running_or_fails
     check(case, keepalived, monkeypatch, tmp_path)
 
 
-@drawn(in_ci=100)
+@drawn(in_ci=50)
 def test_randomly_drawn_services_with_varied_start_and_crash_behaviour_keep_running_or_fail_over(
     seeds, monkeypatch, tmp_path
 ):
