@@ -369,7 +369,7 @@ def reference(roles: list[Path]) -> str:
             *check_keys(),
             "### Hooks",
             "",
-            "Each has one of the first three keys.",
+            "Each hook has exactly one of `command`, `url` and `topic`.",
             "",
             *keys(HOOK, model("notify", "KEYS")),
             "## Playbooks",
