@@ -19,7 +19,8 @@ settings.register_profile(
 settings.load_profile("seeded")
 
 
-TIMEOUT_SECONDS = {"unit": 300, "integration": 1800, "lab": 1800, "soak": 1800}
+# A test in the lab that runs alone first builds its recipe, and each recipe on which that one builds.
+TIMEOUT_SECONDS = {"unit": 300, "integration": 1800, "lab": 3600, "soak": 3600}
 
 
 def pytest_configure(config):
