@@ -46,6 +46,12 @@ def assert_stays_after_a_lost_link(cluster):
         assert (traffic.lost(), cluster.moves(since)) == ({}, [])
 
 
+def wait_until_the_port_is_noticed(cluster, since):
+    """A standby that is still examining its firewall reacts too late to the holder's request, and gets one try."""
+    logged = f"journalctl -t cloudvip --since @{since} | grep 'health: cannot serve all VIPs: the firewall closes'"
+    wait_until("the standbys to notice", lambda: all(cluster.succeeds(node, logged) for node in cluster.standbys), 60)
+
+
 @on(KEEPALIVED, UNFENCED)
 def test_the_group_does_not_go_to_a_standby_that_has_missed_a_new_vip(cluster):
     holder, (outdated, resting) = cluster.holder, cluster.standbys
@@ -65,8 +71,10 @@ def test_the_group_does_not_go_to_a_standby_that_has_missed_a_new_vip(cluster):
 @on(*SERVERS)
 def test_the_group_goes_only_to_a_standby_that_admits_the_port_of_a_served_vip(cluster):
     first, second = cluster.standbys
+    since = int(time.time())
     with with_defect(cluster, [first], CLOSED_PORT):
         with with_defect(cluster, [second], CLOSED_PORT):
+            wait_until_the_port_is_noticed(cluster, since)
             assert_stays_after_a_lost_link(cluster)
 
         assert_served(cluster.vip_ids, [second], TURN)
