@@ -270,12 +270,13 @@ class Probe:
         numbers = range(bisect_left(sent, since), len(sent))
         return [make_sample(n, sent, answers.get(n, ()), self._interval) for n in numbers]
 
-    def wait_for_replies(self) -> None:
-        """Wait until the probe has run for another IN_FLIGHT_NS, or has stopped. Time in a stall does not count."""
-        sent = self._sent[0]
-        enough = len(sent) + IN_FLIGHT_NS / self._interval
-        while len(sent) <= enough and self._thread and self._thread.is_alive():
-            time.sleep(self._interval / NS_PER_S)
+    def expects_replies(self, sent_before: int) -> bool:
+        """Return whether replies to the packets from before this time may still be in flight.
+
+        They get IN_FLIGHT_NS, counted in further packets, so that a stall of the machine does not use that time up.
+        """
+        further = len(self.samples(self.targets[0], sent_before))
+        return not self._stop.is_set() and further * self._interval <= IN_FLIGHT_NS
 
     def measure(self, target: Target, since: int = 0) -> Measurement:
         return analyse(self.samples(target, since))

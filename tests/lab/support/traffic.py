@@ -60,7 +60,7 @@ class Traffic:
     def measured(self):
         """Return each target's Measurement from `since` until now, by name."""
         now, probe = time.monotonic_ns(), self._probe
-        probe.wait_for_replies()
+        wait_until("the replies in flight", lambda: not probe.expects_replies(now))
         found = {t.name: analyse([s for s in probe.samples(t, self.since) if s.sent < now]) for t in probe.targets}
         assert all(each.sent for each in found.values())
         return found

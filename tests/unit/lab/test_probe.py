@@ -213,6 +213,18 @@ def test_the_probe_records_which_host_answers_before_and_after_an_outage() -> No
     assert (running.measure(still).lost, running.measure(still).hosts) == (0, ("host-s",))
 
 
+def test_replies_are_expected_until_the_probe_has_sent_for_200_ms_or_has_stopped() -> None:
+    target = Target("vip", "t", "c", "127.0.0.71")
+    with (
+        echo_server(target.address, "host") as port,
+        probe.Probe([target], port=port, socket_for=udp) as running,
+    ):
+        now = time.monotonic_ns()
+        wait_until(lambda: not running.expects_replies(now))
+        assert len(running.samples(target, now)) > 20
+    assert not running.expects_replies(time.monotonic_ns())
+
+
 def test_an_answer_from_another_address_does_not_count() -> None:
     target = Target("vip", "t", "c", "127.0.0.31")
     with udp() as server:
