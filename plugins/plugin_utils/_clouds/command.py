@@ -40,7 +40,7 @@ def _refuse_elsewhere(settings: Settings, _tags: Tags, problems: Problems) -> No
 def _script_expectation(path: Path) -> str:
     """Return what is expected of the script and not met; empty if the nodes can run it."""
     if not path.is_absolute():
-        return 'the absolute path of your script on the controller, such as "{{ playbook_dir }}/files/move-address"'
+        return "the absolute path of your script on the controller, such as /srv/ansible/move-address"
     try:
         first_line = path.read_bytes().decode().partition("\n")[0]
         modes = path.stat().st_mode, path.resolve().parent.stat().st_mode
