@@ -167,6 +167,7 @@ def main(
 
     Fails if a measurement exceeds its budget (the highest acceptable value).
     """
+    CACHE.mkdir(parents=True, exist_ok=True)
     results = Results()
     try:
         running.refuse_to_replace()

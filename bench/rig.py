@@ -199,7 +199,6 @@ class Bed:
     """The operations on the lab that all parts of the benchmark share, such as resetting it and running playbooks."""
 
     def __init__(self) -> None:
-        CACHE.mkdir(parents=True, exist_ok=True)
         self.control = Control()
 
     def fresh(self) -> None:
