@@ -167,10 +167,10 @@ def main(
 
     Fails if a measurement exceeds its budget (the highest acceptable value).
     """
-    CACHE.mkdir(parents=True, exist_ok=True)
     results = Results()
     try:
         running.refuse_to_replace()
+        CACHE.mkdir(parents=True, exist_ok=True)
         if only in (None, Part.MOVER):
             _measure_mover(results, repetitions)
         if only in (None, Part.FAILOVER):

@@ -15,6 +15,7 @@ import typer
 from typer.testing import CliRunner
 
 from bench import __main__ as benchmark
+from bench.rig import BenchError
 from lab import cli, cli_drill, control, drill, host, paths, topology
 from lab.cloud import pki
 from lab.cloud.faults import Fault
@@ -109,6 +110,24 @@ def test_the_benchmark_refuses_to_start_in_a_running_lab(monkeypatch):
 
     assert result.exit_code == 1
     assert "`lab down`" in " ".join(result.output.split())
+
+
+@pytest.mark.usefixtures("labs")
+def test_a_part_of_the_benchmark_finds_its_directory_in_a_fresh_clone(monkeypatch, tmp_path):
+    cache = tmp_path / ".cache" / "bench"
+    found = []
+
+    def measure(_runs):
+        found.append(cache.is_dir())
+        raise BenchError("No lab here.")
+
+    monkeypatch.setattr(benchmark, "CACHE", cache)
+    monkeypatch.setattr(benchmark.aws, "aws", measure)
+
+    with pytest.raises(typer.Exit):
+        benchmark.main(only=benchmark.Part.AWS)
+
+    assert found == [True]
 
 
 @pytest.mark.parametrize(
