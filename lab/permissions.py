@@ -36,7 +36,7 @@ OCI = {
     ),
     "pods": Case("the cluster has PODs", ("manage instances in compartment id COMPARTMENT",)),
     "other instances": Case(
-        "a node leaves, or another instance has a VIP's address or was in a cluster of this name",
+        "you remove a node, another instance has a VIP's address, or an earlier cluster had the same name",
         ("read instances in compartment id COMPARTMENT",),
     ),
     "network compartment": Case(
@@ -47,7 +47,7 @@ OCI = {
     "home region": Case("the region is not the tenancy's home region", ("inspect tenancies in tenancy",)),
     "domain": Case("the dynamic group is in another identity domain than `Default`", ("inspect domains in tenancy",)),
     "other policies": Case(
-        "the policy is somebody else's, or `doctor.yml` is to name what the nodes lack",
+        "you set `oci_policy`, or want `doctor.yml` to name the nodes' missing permissions",
         ("inspect compartments in tenancy", "read policies in tenancy"),
     ),
     # The first three statements are Oracle's common policy "Let users launch compute instances". The last one permits
