@@ -94,7 +94,7 @@ VIP = {
     "prefix": "int | that of `address` | The prefix length of its subnet.",
     "group": "str | `main` | The VIPs of one group are always on the same node.",
     "preferred_node": "str | | Where the group starts, and where it [fails back](moves.md#failback) to.",
-    "interface": "str | | Needed if a node has several interfaces in the subnet; in a plain network, also with none.",
+    "interface": "str | | Needed if a node has several interfaces in the subnet, or (in a plain network) none there.",
     "state": "str | `present` | `absent` removes the VIP and its objects in the cloud.",
     "id": "str | | The provider's ID, for [your script](command.md).",
     "display_name": "str | `CLUSTER-NAME` | The name of its object in the cloud.",
