@@ -5,7 +5,6 @@ A copy costs more CPU than an idle node may spend. So a result is kept until som
 """
 
 import contextlib
-import math
 import os
 import socket
 from typing import Any, Callable, Iterable, List, Mapping, NamedTuple, Sequence
@@ -15,7 +14,6 @@ from cloudvip.base.findings import Finding, Level, untested
 from cloudvip.base.fitness import Loss
 from cloudvip.base.netcopy import snapshot
 from cloudvip.base.netcopy.messages import CopyError
-from cloudvip.base.netcopy.network import TooManyRoutesError
 from cloudvip.base.netcopy.packets import family_of, packed
 from cloudvip.base.netcopy.snapshot import OWN_TABLE, Snapshot
 from cloudvip.base.netcopy.traffic import PARTLY, Judgement, TrafficClass, first_addresses
@@ -24,7 +22,6 @@ from cloudvip.base.netdev import name_of
 from cloudvip.report.doctor.node import ExaminedNode
 
 _FILE = "firewall-"
-_TOO_LARGE = _FILE + "too-large"
 # Seconds for all copies of one step. The health service's watchdog allows it 60.
 _SECONDS = 15.0
 # Seconds for which a result is kept at most. A fingerprint misses the time of day, and all but the first clients.
@@ -87,8 +84,8 @@ def remembered(
 
     traffics: returns what `work` tries. is_routed: that passes the router's table.
     """
-    found = _unless_too_large(node)
-    addresses = first_addresses(traffics(), set(found.network.own_addresses)) if found.address_sets else []
+    found = as_holder(node)
+    addresses = first_addresses(traffics(), set(found.network.own_addresses))
     with copying():
         file = os.stat(node.config_file)
         key = [found.fingerprint([packed(each) for each in addresses]), file.st_ino, file.st_mtime_ns]
@@ -106,26 +103,6 @@ def remembered(
     if "error" in stored:
         raise CopyError(stored["error"])
     return stored["result"]
-
-
-def _unless_too_large(node: ExaminedNode) -> Snapshot:
-    """Return as_holder(). Raises CopyError.
-
-    Finding too many routes is slow, so the health service's probe reuses that error for _KEPT seconds.
-    """
-    now = node.mover.clock.monotonic()
-    stored = node.state.read(_TOO_LARGE) or {}
-    if node.only_failures and 0 <= now - stored.get("at", -math.inf) < _KEPT:
-        raise TooManyRoutesError(stored.get("error", ""))
-    try:
-        found = as_holder(node)
-    except TooManyRoutesError as error:
-        with contextlib.suppress(OSError):
-            node.state.write(_TOO_LARGE, {"at": now, "error": str(error)})
-        raise
-    with contextlib.suppress(OSError):
-        node.state.remove(_TOO_LARGE)
-    return found
 
 
 def in_doubt(subject: str, what: str, judgement: Judgement) -> Finding:
