@@ -213,9 +213,10 @@ def _parts(table: Table, members: Members, interfaces: Container[str]) -> Iterat
 
 
 def set_names(rule: NftRule) -> List[bytes]:
-    """Return the names of the sets that a rule uses."""
+    """Return the names of the sets that a rule uses. An `objref` has one only if it picks its object from a map."""
     users = (each for each in rule.expressions if each.name in _SET_ATTRIBUTES)
-    return [values(each.data).get(_SET_ATTRIBUTES[each.name], b"") for each in users]
+    names = (values(each.data).get(_SET_ATTRIBUTES[each.name]) for each in users)
+    return [name for name in names if name]
 
 
 def verdict_of(rule: NftRule) -> Tuple[Optional[int], str]:
