@@ -119,9 +119,7 @@ class Obstacles:
         decisions = self.copies.decide(self.base, (each for some in varied for each in some), skipped)
 
         def passed_at(probes: Sequence[TrialProbe]) -> Optional[int]:
-            """Return the depth of the innermost rule of the path that one of these probes gets past."""
-            depths = (_passed_at(path, decisions[each].path) for each in probes)
-            return max((depth for depth in depths if depth is not None), default=None)
+            return _innermost_passed(path, [decisions[each].path for each in probes])
 
         last = len(path) - 1 - self.base.is_end(path[-1])
         by_address = passed_at(varied.addresses)
@@ -129,8 +127,9 @@ class Obstacles:
             return StoppingRule(BAN, path, by_address)
         if doubt_of(on_path):
             return StoppingRule(UNCERTAIN, path, last)
-        if varied.ports and not any(decisions[each].path == path for each in varied.ports) and last >= 0:
-            by_port = passed_at(varied.ports)
+        of_ports = self._paths_at(path, varied.ports, decisions, skipped)
+        if of_ports and path not in of_ports and last >= 0:
+            by_port = _innermost_passed(path, of_ports)
             return StoppingRule(AIMED, path, last if by_port is None else by_port)
         by_destination = passed_at(varied.destinations)
         if by_destination is not None:
@@ -148,6 +147,22 @@ class Obstacles:
         if self._guards_accepts(probe, found, skipped):
             return StoppingRule(UNCERTAIN if by_interface is None else AIMED, path, found.depth)
         return found._replace(is_by_interface=by_interface is not None)
+
+    def _paths_at(
+        self, path: Path, probes: Sequence[TrialProbe], decisions: Dict[TrialProbe, ChainDecision], skipped: Skipped
+    ) -> List[Path]:
+        """Return the paths of some probes, without the rules that keep all of them from the last rule of a path.
+
+        A probe that ends earlier shows nothing about that rule, as when TCP and UDP have catch-alls of their own.
+        """
+        while True:
+            paths = [decisions[each].path for each in probes]
+            earlier = [_step_before(path, each) for each in paths]
+            steps = set(filter(None, earlier)) - skipped
+            if not steps or None in earlier:
+                return paths
+            skipped |= steps
+            decisions = self.copies.decide(self.base, probes, skipped)
 
     def _vary(self, probe: TrialProbe, path: Path) -> _Variations:
         hosts = [each for each in self.named_hosts(path, probe.family) if each not in probe[:2]]
@@ -229,6 +244,20 @@ def _passed_at(path: Path, other: Path) -> Optional[int]:
     if len(other) == len(path):
         return None
     return min(len(other), len(path)) - 1
+
+
+def _innermost_passed(path: Path, others: Sequence[Path]) -> Optional[int]:
+    """Return the depth of the innermost rule of a path that one of some other packets has got past."""
+    depths = (_passed_at(path, other) for other in others)
+    return max((depth for depth in depths if depth is not None), default=None)
+
+
+def _step_before(path: Path, other: Path) -> Optional[ChainStep]:
+    """Return the rule at which another packet has left a path before reaching its next rule, if it has."""
+    for step, of_other in zip(path, other):
+        if step != of_other:
+            return of_other if of_other.chain == step.chain and of_other.position < step.position else None
+    return None
 
 
 def _is_global(address: str) -> bool:

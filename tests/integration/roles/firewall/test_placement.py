@@ -6,7 +6,7 @@ from __future__ import annotations
 import pytest
 
 from tests.integration.roles.firewall.daemons import real_host
-from tests.integration.roles.firewall.hosts import ADDRESSES, FAR, NODE, PEER, STRANGER, VIP, Host
+from tests.integration.roles.firewall.hosts import ADDRESSES, FAR, NODE, PEER, STRANGER, VIP, VRRP, Host
 from tests.integration.roles.firewall.probes import Probe, passing
 from tests.integration.roles.firewall.test_ban_examples import HEARTBEAT, ROUTER, SERVER, clients
 
@@ -98,6 +98,42 @@ def test_a_port_is_opened_behind_the_bans_and_before_the_catch_all(node, rules, 
     opened(node, CLIENTS_ONLY)
 
     assert clients(node) == clients(node) == admitted
+
+
+def test_a_chain_that_rejects_by_protocol_and_notes_scanners_admits_vrrp_and_keeps_its_bans(tmp_path):
+    rules = [f"-s {BANNED} -j DROP", *(f"-p {name} -m recent --set -j REJECT" for name in ("tcp", "udp")), "-j REJECT"]
+    with Host(tmp_path, "iptables").make() as host:
+        (host.etc / "iptables/rules.v4").write_text(
+            "\n".join(["*filter", *(f"-A INPUT {rule}" for rule in rules), "COMMIT\n"])
+        )
+        host.boot()
+
+        opened(host, {**SERVER, "services": [VRRP]})
+
+        host.send(PEER, "protocol 112", 4, PEER)
+        assert clients(host) == {PEER}
+        assert list(host.received()) == [(4, "protocol 112", PEER)]
+
+
+@pytest.mark.parametrize(
+    ("rules", "refused_by"),
+    [
+        ("meta l4proto tcp reject; meta l4proto udp reject; meta l4proto 112 drop; drop", "meta l4proto 112 drop"),
+        ("tcp dport != 443 drop; tcp dport 443 drop; drop", "tcp dport 443 drop"),
+        ("tcp dport != 443 drop; drop", None),
+        pytest.param("meta l4proto tcp jump refuse; meta l4proto udp jump refuse; jump refuse", None, marks=SLOW),
+        pytest.param("meta l4proto { tcp, udp } accept; drop", None, marks=SLOW),
+    ],
+)
+def test_a_rule_that_unrelated_traffic_does_not_reach_is_judged_as_if_it_did(node, rules, refused_by):
+    load(node, rules)
+
+    answer = node.open({**SERVER, "services": [VRRP]})
+
+    if refused_by:
+        assert f"is dropped by /etc/nftables.conf:12: {refused_by}" in answer["msg"]
+    else:
+        assert (answer.get("msg"), clients(node)) == (None, BOTH)
 
 
 def test_only_the_ports_of_a_range_that_are_closed_get_a_rule(node):
