@@ -11,6 +11,7 @@ from typing import Any
 
 from .._agent.site import agent_fingerprint, former_names
 from .._base.action import Action, TemplateError
+from .._base.consent import given_codes
 from .._base.problems import RefusalError, length_problems, renamed_cluster
 from .._base.sealing import sealed_model
 from .._base.settings import TABLE, Settings
@@ -196,7 +197,7 @@ class ClusterInputs:
             return {}, [renamed_cluster(model["cluster"], name) for name in names]
         current = newest(self.name, (fact for node, fact in facts.items() if node not in remembered))
         request = self._consent_request(model, settings, current)
-        refusals = request.refusals(self._given_consent())
+        refusals = request.refusals(given_codes(self._task))
         if not refusals and (dropped := request.absent_vips(_vip_names(model))):
             reviewed = self._review(replace(settings, dropped=dropped))
             if reviewed["problems"]:
@@ -223,11 +224,6 @@ class ClusterInputs:
         found = [omission for each in applied for omission in omissions(each, model, inventory)]
         generation = max(map(own_generation, current), default=0)
         return consent.ConsentRequest(self.name, generation, found, "public_ip" in cloud_of(model).vip_keys)
-
-    def _given_consent(self) -> object:
-        """Return the consent on the command line. In the inventory, it would hold for runs that nobody watches."""
-        is_given = consent.VARIABLE in self._task.variables and self._task.is_extra_variable(consent.VARIABLE)
-        return self._task.variable(consent.VARIABLE) if is_given else ""
 
     def _emptied_vips(self) -> set[str]:
         """Return the names of the VIPs whose `networks` is `[]` before any template is evaluated."""

@@ -4,27 +4,22 @@
 
 from __future__ import annotations
 
-import hashlib
-import json
-import re
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
 from itertools import count
 from typing import Any
 
+from .._base.consent import Consent
 from .entries import Kind, ModelEntry
 from .omissions import Omission
 from .wording import line_of
-
-VARIABLE = "cloudvip_confirm"
-_CODE = re.compile(r"c[0-9a-f]{9}")
 
 
 @dataclass(frozen=True)
 class ConsentRequest:
     """The changes of one cluster that need consent.
 
-    :param generation: that of the applied configuration, so that a code is good for one change only
+    :param generation: see `Consent`
     :param has_public_ips: whether a VIP in this cloud may have a public IP that cloudvip has created
     """
 
@@ -33,20 +28,12 @@ class ConsentRequest:
     omissions: Sequence[Omission]
     has_public_ips: bool
 
-    @property
-    def code(self) -> str:
-        """The consent to exactly these changes. Its first letter keeps YAML from reading it as a number."""
-        lines = sorted({line_of(omission.change) for omission in self.omissions})
-        return "c" + hashlib.sha256(json.dumps([self.cluster, self.generation, lines]).encode()).hexdigest()[:9]
-
-    def refusals(self, given: object) -> list[str]:
+    def refusals(self, given: Sequence[str]) -> list[str]:
         """Return the refusal with the whole list, unless there is none or the command line has `given` the code."""
-        codes = _CODE.findall(str(given).lower())
-        if not self.omissions or self.code in codes:
+        consent = Consent(self.cluster, self.generation, [line_of(omission.change) for omission in self.omissions])
+        if not self.omissions or consent.code in given:
             return []
         lines = dict.fromkeys(f"    {self._line(omission)}" for omission in self.omissions)
-        # Another cluster of the run may need the codes that were given.
-        option = f"-e {VARIABLE}={','.join([*codes, self.code])}"
         return [
             "\n".join(
                 [
@@ -55,7 +42,7 @@ class ConsentRequest:
                     *lines,
                     "  Restore what is missing, or write the new values, such as `state: absent`, `[]`, `false` or "
                     "`all`.",
-                    f"  To make exactly these changes, {'use' if codes else 'add'} {option} on the command line.",
+                    f"  To make exactly these changes, {consent.instruction(given)}.",
                 ]
             )
         ]
