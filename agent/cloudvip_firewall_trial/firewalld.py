@@ -13,9 +13,9 @@ from cloudvip.base.process import ProcessError
 from cloudvip_firewall_trial import drawing
 from cloudvip_firewall_trial.copies import TrialProbe, families_of
 from cloudvip_firewall_trial.needs import FORWARD, PEERS, PORTS, TO_PEERS, Need
-from cloudvip_firewall_trial.obstacles import Conventions, Path
+from cloudvip_firewall_trial.obstacles import Conventions, Path, Skipped
 from cloudvip_firewall_trial.planning import ChainPlan, ProbeOutcome
-from cloudvip_firewall_trial.rules import BaseChain, only_accepts
+from cloudvip_firewall_trial.rules import BaseChain, only_accepts, refuses
 from cloudvip_firewall_trial.trial import FirewallTrial, described
 
 _TABLE = "inet firewalld"
@@ -70,12 +70,19 @@ class FirewalldTrial:
         ban_zones: the zones whose targets are bans. They concern only the other nodes here.
         """
         for plan in self._plans:
-            closed = [(need, outcome, obstacle.path) for need, outcome, obstacle in plan.closed]
-            closed += self._stopped_in_sections(plan)
-            found = [(self._found(plan.obstacles.base, need, path), each.probe) for need, each, path in closed]
+            base = plan.obstacles.base
+            found = [(self._found(base, need, rule.path), each.probe) for need, each, rule in plan.closed]
+            found += [(self._catch_all(base, need, each), each.probe) for need, each in self._stopped_in_sections(plan)]
             found += self._banned_peers(plan, ban_zones)
             now = plan.decide((probe for _problem, probe in found), frozenset())
             yield from ({**problem, "passes": now[probe].passes} for problem, probe in found)
+
+    def catch_alls(self) -> Iterator[_Data]:
+        """Yield the catch-alls of zones that stop the clients of a port on the VIP's interface."""
+        for plan in self._plans:
+            for (need, way), (outcome, *_others) in plan.found.items():
+                if need.kind == PORTS and way == need.ways[0] and _meets_catch_all_of_zone(outcome):
+                    yield self._catch_all(plan.obstacles.base, need, outcome)
 
     def bans(self, kind: str) -> List[_Data]:
         """Return the bans that stop a part of some kind of declared traffic."""
@@ -84,20 +91,20 @@ class FirewalldTrial:
             needs = [need for need in plan.needs if need.kind == kind]
             examples = [each.probe for (need, _way), some in plan.found.items() for each in some if need.kind == kind]
             probes = [each for each in drawing.around(plan.obstacles, examples) if any(n.covers(each) for n in needs)]
-            for outcome in plan.outcomes(probes).values():
+            for outcome in _past_catch_alls_of_zones(plan, probes):
                 for ban in (each for each in outcome.passed if each.path not in found):
                     need = next(need for need in needs if need.covers(outcome.probe))
                     found[ban.path] = self._found(plan.obstacles.base, need, ban.path)
         return list(found.values())
 
     @staticmethod
-    def _stopped_in_sections(plan: ChainPlan) -> Iterator[Tuple[Need, ProbeOutcome, Path]]:
+    def _stopped_in_sections(plan: ChainPlan) -> Iterator[Tuple[Need, ProbeOutcome]]:
         """Yield the clients that a catch-all of the owner's stops. No policy can precede it and follow its bans."""
         for need in (each for each in plan.needs if each.kind in (PORTS, FORWARD) and not plan.is_left_to_owner):
             ways = need.ways[:1] if need.kind == PORTS else need.ways
             outcomes = [some[0] for (part, way), some in plan.found.items() if part.text == need.text and way in ways]
             if all(each.catch_all and not re.fullmatch(_DEFAULTS, each.path[-1].chain) for each in outcomes):
-                yield need, outcomes[0], outcomes[0].path
+                yield need, outcomes[0]
 
     @staticmethod
     def _banned_peers(plan: ChainPlan, ban_zones: Container[str]) -> Iterator[Tuple[_Data, TrialProbe]]:
@@ -125,14 +132,36 @@ class FirewalldTrial:
         is_limited = any(each.name == "limit" for each in rule.expressions)
         return only_accepts(rule) and not is_limited and not vips.isdisjoint(named)
 
+    def _catch_all(self, base: BaseChain, need: Need, outcome: ProbeOutcome) -> _Data:
+        return {**self._found(base, need, outcome.path), "is_catch_all": True}
+
     def _found(self, base: BaseChain, need: Need, path: Path) -> _Data:
+        """Describe the rule at which a path ends. `from_end` counts the refusals of its chain from that rule on."""
         if not self._listing:
             with contextlib.suppress(ProcessError):
                 self._listing = list_foreign_table(_TABLE)
         texts = (listed_rule(self._listing, rule.handle) for rule in base.rules_at(path))
         # The jumps without a condition say nothing.
         shown = [text for text in texts if text and not text.startswith(("jump ", "goto "))]
-        return {**described(need), "section": _section(path), "rule": ", then ".join(shown)}
+        from_end = sum(map(refuses, base.chains[path[-1].chain][path[-1].position :]))
+        return {**described(need), "section": _section(path), "rule": ", then ".join(shown), "from_end": from_end}
+
+
+def _meets_catch_all_of_zone(outcome: ProbeOutcome) -> bool:
+    """Return whether a probe ends at a rich rule with a positive priority that stops unrelated traffic too."""
+    kind, _name, part = _section(outcome.path)
+    return bool(outcome.catch_all) and (kind, part) == ("zone", "post")
+
+
+def _past_catch_alls_of_zones(plan: ChainPlan, probes: Sequence[TrialProbe]) -> List[ProbeOutcome]:
+    """Return the outcomes of probes with the bans behind such a catch-all, which a rule before it would lift."""
+    without: Skipped = frozenset()
+    while True:
+        outcomes = list(plan.outcomes(probes, without).values())
+        catch_alls = {each.path[-1] for each in outcomes if _meets_catch_all_of_zone(each)}
+        if catch_alls <= without:
+            return outcomes
+        without |= catch_alls
 
 
 def _section(path: Path) -> List[str]:

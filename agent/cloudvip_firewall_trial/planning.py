@@ -72,16 +72,17 @@ class ChainPlan:
         for need, some in parts.items():
             self._add(need, some)
 
-    def outcomes(self, probes: Iterable[TrialProbe]) -> Dict[TrialProbe, ProbeOutcome]:
+    def outcomes(self, probes: Iterable[TrialProbe], without: Skipped = frozenset()) -> Dict[TrialProbe, ProbeOutcome]:
         """Return for each probe the catch-all that drops it, if any, and the other rules that drop it earlier.
 
         A ban hides the rules behind it, so the probe is sent again without each rule that is not a catch-all.
+        without: further rules that count as absent.
         """
         found = {}
         pending: Dict[Tuple[StoppingRule, ...], List[TrialProbe]] = {(): list(probes)}
         while pending:
             passed, some = pending.popitem()
-            skipped = self.ignored.union(each.step for each in passed)
+            skipped = self.ignored.union(without, (each.step for each in passed))
             for probe, decision in self.decide(some, skipped).items():
                 obstacle = None if decision.passes else self.obstacles.classify(probe, decision, skipped)
                 if obstacle and obstacle.kind != CATCH_ALL and obstacle.step not in skipped:

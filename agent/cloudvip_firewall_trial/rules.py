@@ -15,6 +15,7 @@ from cloudvip.base.netcopy.tables import NftRule, Table
 from cloudvip.base.netcopy.trace import ChainStep
 from cloudvip.base.netcopy.traffic import is_usable
 
+_DROP = 0
 _LOGGING = {"log", "LOG", "NFLOG", "ULOG", "AUDIT"}
 _REJECTING = {"reject", "REJECT"}
 # The expressions that compare or load a value, or limit the rate of a log.
@@ -149,6 +150,10 @@ def only_accepts(rule: NftRule) -> bool:
 def rejects(rule: NftRule) -> bool:
     """Return whether a rule answers the packets that it refuses."""
     return bool(_kinds(rule) & _REJECTING)
+
+
+def refuses(rule: NftRule) -> bool:
+    return tables.verdict_of(rule)[0] == _DROP or rejects(rule)
 
 
 def has_condition(rule: NftRule) -> bool:

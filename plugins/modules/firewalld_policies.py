@@ -14,6 +14,8 @@ description:
     remove rules of Docker or podman. So the module avoids it. Until the next reload or boot, it puts the rules of
     C(cloudvip-ports) into the zones, behind their bans, and other new rules for incoming packets into the policy
     C(allow-host-ipv6). It removes them from the permanent settings of both.
+  - A zone that ends with a rich rule which refuses everything comes before C(cloudvip-ports). Such a zone keeps the
+    rules of that policy, also permanently.
   - Until then, the module enables forwarding in the zone of the interfaces. If they share no zone, or if a rule would
     stand before a ban in another policy, it reloads firewalld. If the reload would close or remove anything, the module
     fails instead and lists those settings.
@@ -49,6 +51,8 @@ options:
         traffic through a private copy of the loaded rules.
       - Without O(policies), the module fails, and names the rule, if the node's own rules drop a peer that is not
         admitted yet or all clients of a port, or cut off an interface, or if one of them could not keep its effect.
+      - If the copy fails, the results keep the rules that are there. New ports and new forwarding then need
+        C(add_untried).
     type: dict
     default: {}
     version_added: "0.9.0"
@@ -134,6 +138,12 @@ notices:
   type: list
   elements: str
   version_added: "0.10.0"
+untried_rules:
+  description: The rules that C(add_untried) would add. Empty if C(yields_forwarding) is the reason for the failure.
+  returned: on a failure for lack of a copy
+  type: list
+  elements: str
+  version_added: "0.11.0"
 left:
   description: With O(unload), a line for the empty policies that firewalld keeps until its next reload.
   returned: with O(policies)
@@ -148,7 +158,7 @@ import time
 from contextlib import suppress
 from functools import partial
 from pathlib import Path
-from typing import Any, Dict, List, Mapping, NamedTuple, Optional, Sequence, Set, Tuple
+from typing import Any, Dict, List, Mapping, NamedTuple, Optional, Sequence, Set, Tuple, Union
 
 from ansible.module_utils.basic import AnsibleModule
 
@@ -172,9 +182,11 @@ from ..module_utils._firewall.firewalld_layout import (
     of_policy,
 )
 from ..module_utils._firewall.firewalld_trial import FirewalldAnswers
+from ..module_utils._firewall.firewalld_untried import FirewalldKeeper, place_of_policies
 from ..module_utils._firewall.openings import FORWARD, PORTS, Openings, openings
 from ..module_utils._firewall.refusals import OWN_FORWARDING, refuse
-from ..module_utils._firewall.trial import load_package
+from ..module_utils._firewall.trial import NoCopyError, load_package
+from ..module_utils._firewall.untried import UntriedError, notice_or_refusal
 from ..module_utils._unexpected import run_module
 
 # Query firewalld over D-Bus with busctl, because firewall-cmd takes a second to start even on an idle machine.
@@ -365,7 +377,7 @@ class FirewalldSituation(NamedTuple):
     node: Firewalld
     loaded: FirewalldLayout
     saved: FirewalldLayout
-    answers: FirewalldAnswers
+    answers: Union[FirewalldAnswers, FirewalldKeeper]
     routed: List[str]
 
     @property
@@ -426,6 +438,21 @@ def examine(now: FirewalldSituation, wanted: Openings) -> Dict[str, Any]:
     }
 
 
+def examine_with_or_without_copy(now: FirewalldSituation, wanted: Openings) -> Dict[str, Any]:
+    """Return the results of `examine` with the `notices`. If any trial fails, none counts. Raises ValueError."""
+    try:
+        return {**examine(now, wanted), "notices": []}
+    except NoCopyError as error:
+        cause = str(error)
+    keeper = FirewalldKeeper(wanted, now.loaded, now.saved)
+    found = examine(now._replace(answers=keeper), wanted)
+    priority = keeper.priority(found["priority"])
+    needs_policy = bool(found["closed_zones"] or found["routed_entries"] or (wanted.forward and not wanted.interfaces))
+    additions = list(keeper.additions(found["bound_interfaces"], needs_policy, now.node.zones()))
+    notice = notice_or_refusal(wanted, cause, additions, place_of_policies(priority))
+    return {**found, "priority": priority, "notices": [notice]}
+
+
 def forwards_by_default_zone(now: FirewalldSituation) -> bool:
     """Return whether a router's interfaces are in the default zone, which forwards. A new one has to join them."""
     where = now.node.zones()
@@ -469,11 +496,12 @@ def plan_input(now: FirewalldSituation, wanted: _Policies) -> Tuple[_Commands, s
         name: [re.sub("accept$", "drop", rule) for rule in ports] for name in now.ban_zones if name not in (BLOCK, DROP)
     }
     if PORTS_POLICY in wanted:
+        lasting = {**dict.fromkeys(now.answers.catch_all_zones() if ports else (), ports), **bans}
         # An interface may move into the zone `drop` before the next reload.
         open_zones = [*loaded.open_zones(), *([] if DROP in now.ban_zones else [DROP])]
-        commands += firewalld.plan_zones({**dict.fromkeys(open_zones, in_zones), **bans}, loaded.zones)
+        commands += firewalld.plan_zones({**dict.fromkeys(open_zones, in_zones), **lasting}, loaded.zones)
         fallback = read_saved("policies/*").get(FALLBACK_POLICY, _NO_RULES)
-        commands += firewalld.plan_permanent(fallback, read_saved("zones/*"), bans)
+        commands += firewalld.plan_permanent(fallback, read_saved("zones/*"), lasting)
     ban = in_zones and now.answers.ban_behind(PORTS, IN_ZONE)
     return commands, f"open the VIPs' ports behind this ban ({ban})" if ban else ""
 
@@ -566,6 +594,17 @@ def plan(now: FirewalldSituation, wanted: _Policies) -> _Commands:
     return [*(command for command in commands if "--permanent" in command), ["--reload"]]
 
 
+def plan_with_or_without_copy(now: FirewalldSituation, wanted: _Policies, declared: Openings) -> _Commands:
+    """Return the result of `plan`. Without a copy, no new rule for clients goes before a rule of the owner's."""
+    with suppress(NoCopyError):
+        return plan(now, wanted)
+    keeper = partial(FirewalldKeeper, declared, now.loaded, now.saved)
+    commands = plan(now._replace(answers=keeper()), wanted)
+    if firewalld.admits_clients(commands):
+        return plan(now._replace(answers=keeper(suspects_bans=True)), wanted)
+    return commands
+
+
 def main() -> None:
     module = AnsibleModule(
         argument_spec={
@@ -593,8 +632,10 @@ def main() -> None:
         answers = FirewalldAnswers(declared, loaded, package, [where.default, firewalld.common_zone(routed, where)])
         now = FirewalldSituation(node, loaded, after_reload(loaded), answers, routed)
         if not texts:
-            module.exit_json(changed=False, **examine(now, declared), notices=answers.notices)
-        commands = plan(now, wanted)
+            module.exit_json(changed=False, **examine_with_or_without_copy(now, declared))
+        commands = plan_with_or_without_copy(now, wanted, declared)
+    except UntriedError as error:
+        module.fail_json(msg=str(error), untried_rules=error.rules)
     except ValueError as error:
         module.fail_json(msg=str(error))
     if not module.check_mode:

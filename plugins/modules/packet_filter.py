@@ -16,6 +16,9 @@ description:
     belong. Clients that get in already get no rule. A rule for the others goes just before the catch-all that stops
     them. The rules for peers go first, and those for the traffic to them are added only if it is stopped.
   - Tries the new rules and files in the copy before it changes anything, also in check mode.
+  - If the copy fails, the module adds only the rules for the peers, and keeps its other rules as far as the options
+    still name their traffic. It fails without a change, and lists the rules, for O(ports) and forwarding that are not
+    in O(previous) and have no rule yet.
   - Fails without a change, and names the rule, if the node's own rules drop a peer that is not admitted yet or all
     clients of a port, or cut off one of O(interfaces), or if one of them could not keep its effect.
   - With iptables, files such as C(/etc/iptables/rules.v4) get the same rules. The module reads and writes only the
@@ -98,7 +101,7 @@ options:
   yields_forwarding:
     description:
       - Whether a chain that forwards something between O(interfaces) by itself gets no rule for O(forward).
-      - The module fails if that would close what its earlier rule forwards.
+      - The module fails if that would close what its earlier rule forwards, or if new forwarding cannot be tried.
     type: bool
     default: false
     version_added: "0.10.0"
@@ -109,11 +112,20 @@ options:
     version_added: "0.10.0"
   previous:
     description:
-      - The C(ports) and C(interfaces) of the previous run.
-      - The module does not fail for one of these that the node's own rules have closed since.
+      - The options C(peers), C(services), C(forward), C(interfaces), C(ports) and C(yields_forwarding) of the previous
+        run.
+      - The module does not fail for one of these ports or interfaces if the node's own rules have closed it since, or
+        if it cannot be tried.
     type: dict
     default: {}
     version_added: "0.10.0"
+  add_untried:
+    description:
+      - Whether to add the rules for new O(ports) and forwarding if the copy fails. They may lift a ban or a limit.
+      - Each goes before the first C(drop) or C(reject) of its chain that has no condition, or else at the end.
+    type: bool
+    default: false
+    version_added: "0.11.0"
   code:
     description: Internal. The module's action passes the code that makes the copy.
     type: str
@@ -161,12 +173,19 @@ notices:
   type: list
   elements: str
   version_added: "0.10.0"
+untried_rules:
+  description: The rules that O(add_untried) would add. Empty if O(yields_forwarding) is the reason for the failure.
+  returned: on a failure for lack of a copy
+  type: list
+  elements: str
+  version_added: "0.11.0"
 """
 
 import glob
 import os
 import re
 import tempfile
+from contextlib import suppress
 from functools import partial
 from pathlib import Path
 from typing import Callable, Dict, List, NoReturn, Optional, Sequence, Tuple
@@ -177,8 +196,10 @@ from ..module_utils._firewall import forms, iptables, nftables, services, ufw
 from ..module_utils._firewall.iptables import PROGRAMS
 from ..module_utils._firewall.nftables import NftRuleset
 from ..module_utils._firewall.openings import MARK, Openings, openings
+from ..module_utils._firewall.placement import SpelledRule
 from ..module_utils._firewall.services import NftCommand
-from ..module_utils._firewall.trial import RulePlacer, load_package
+from ..module_utils._firewall.trial import NoCopyError, RulePlacer, RuleText, load_package
+from ..module_utils._firewall.untried import PLACE_IN_CHAINS, RuleKeeper, UntriedError, notice_or_refusal
 from ..module_utils._unexpected import run_module
 
 _STALE_TABLE = (
@@ -192,10 +213,14 @@ _UNKNOWN_CHAIN = (
 
 
 class FirewallChanges:
-    """Runs programs on this node, collects the planned firewall changes, and applies them."""
+    """Runs programs on this node, collects the planned firewall changes, and applies them.
 
-    def __init__(self, module: AnsibleModule, wanted: Openings) -> None:
-        self.placer = RulePlacer(wanted, lambda: load_package(module.params["code"], module.tmpdir, "trial"))
+    :param place: returns the rules of cloudvip that a form of the firewall has to have
+    """
+
+    def __init__(self, module: AnsibleModule, place: Callable[[RuleText], List[SpelledRule]]) -> None:
+        self.place = place
+        self.notices: List[str] = []
         self.diff: List[Dict[str, str]] = []
         self._module = module
         self._steps: List[Callable[[], object]] = []
@@ -276,7 +301,7 @@ def plan_iptables(changes: FirewallChanges, files: Sequence[Tuple[int, str]], be
         edited = {}
         for name, saved in texts.items():
             table = iptables.parse(saved, version, name)
-            rules = changes.placer.place(forms.of_iptables(name, version, saved, table))
+            rules = changes.place(forms.of_iptables(version, saved, table))
             edited[name] = iptables.edit(saved, table, rules).text
             if edited[name] != saved and changes.has(f"{program}-restore"):
                 changes.run(f"{program}-restore", "--wait", "--test", stdin=edited[name])
@@ -287,7 +312,7 @@ def plan_iptables(changes: FirewallChanges, files: Sequence[Tuple[int, str]], be
             iptables.within(iptables.parse(text, version, program), lambda chain: not ufw.is_own_chain(chain))
             for text in (loaded, tried)
         )
-        rules = changes.placer.place(forms.of_iptables(f"the loaded rules of {program}", version, tried, of_tried))
+        rules = changes.place(forms.of_iptables(version, tried, of_tried))
         for name, saved in texts.items():
             changes.replace(Path(name), saved, edited[name])
         plan_loaded(changes, version, loaded, iptables.edit(loaded, table, rules))
@@ -299,7 +324,7 @@ def plan_ufw(changes: FirewallChanges, beside_iptables: bool = False) -> None:
         texts = {path: read(Path(path)) for path in ufw.paths(version).values() if os.path.exists(path)}
         if not texts:
             continue
-        rules = changes.placer.place(forms.of_ufw_files(version, texts, read(Path(ufw.DEFAULTS))))
+        rules = changes.place(forms.of_ufw_files(version, texts, read(Path(ufw.DEFAULTS))))
         for path, text in forms.ufw_files(version, texts, rules).items():
             changes.replace(Path(path), texts[path], text)
 
@@ -311,9 +336,7 @@ def plan_ufw(changes: FirewallChanges, beside_iptables: bool = False) -> None:
                 iptables.within(iptables.parse(text, version, program, unmarked), ufw.is_own_chain)
                 for text in (loaded, tried)
             )
-            rules = changes.placer.place(
-                forms.of_loaded_ufw(f"the loaded rules of {program}", version, tried, of_tried)
-            )
+            rules = changes.place(forms.of_loaded_ufw(version, tried, of_tried))
             plan_loaded(changes, version, loaded, iptables.edit(loaded, table, rules))
 
 
@@ -341,22 +364,23 @@ def plan_nftables(changes: FirewallChanges, command: NftCommand) -> None:
     """Plan the changes to the loaded nftables rules, to the configuration's files, and to cloudvip's rule file."""
     path = command.path
     saved = NftRuleset(partial(read_included, command.directories)).parse(path, read(Path(path)))
-    changes.placer.notices += [_STALE_TABLE.format(each) for each in saved.tables if nftables.is_own_table(each)]
+    changes.notices += [_STALE_TABLE.format(each) for each in saved.tables if nftables.is_own_table(each)]
     loaded, with_others = read_ruleset(changes, saved.tables)
     # The configuration may declare a chain in a way that the parser does not know.
     saved.hooks = {**loaded.hooks, **saved.hooks}
-    form = forms.of_nftables(path, saved, path, command.options)
+    form = forms.of_nftables(saved, path, command.options)
     try:
-        loaded_rules = changes.placer.place(forms.of_nftables("the loaded rules", loaded, "", ()))
+        loaded_rules = changes.place(forms.of_nftables(loaded, "", ()))
     except ValueError:
         # If the configuration has the same fault, the refusal for it names the file and the line.
-        changes.placer.place(form)
+        with suppress(NoCopyError):
+            changes.place(form)
         raise
     commands = nftables.commands(with_others, loaded_rules)
     if commands:
         changes.change({"prepared": commands}, partial(changes.run, "nft", "--file", "-", stdin=commands))
 
-    rules = changes.placer.place(form)
+    rules = changes.place(form)
     for chain in {rule.wanted.chain for rule in rules if rule.wanted.chain[0] not in saved.tables}:
         changes.fail(_UNKNOWN_CHAIN.format(" ".join(chain), path))
     texts = nftables.files(saved, rules)
@@ -406,6 +430,23 @@ def plan(changes: FirewallChanges, provider: Optional[str]) -> str:
     return "ufw" if has_ufw and provider == "none" else provider
 
 
+def plan_with_or_without_copy(
+    module: AnsibleModule, wanted: Openings, provider: Optional[str]
+) -> Tuple[FirewallChanges, str]:
+    """Return the changes with the result of `plan`. If any trial fails, none counts. Raises OSError and ValueError."""
+    placer = RulePlacer(wanted, partial(load_package, module.params["code"], module.tmpdir))
+    changes = FirewallChanges(module, placer.place)
+    try:
+        return changes, plan(changes, provider)
+    except NoCopyError as error:
+        cause = str(error)
+    keeper = RuleKeeper(wanted)
+    changes = FirewallChanges(module, keeper.place)
+    found = plan(changes, provider)
+    changes.notices.append(notice_or_refusal(wanted, cause, keeper.additions, PLACE_IN_CHAINS))
+    return changes, found
+
+
 def main() -> None:
     module = AnsibleModule(
         argument_spec={
@@ -435,6 +476,7 @@ def main() -> None:
             "yields_forwarding": {"type": "bool", "default": False},
             "links": {"type": "dict", "default": {}},
             "previous": {"type": "dict", "default": {}},
+            "add_untried": {"type": "bool", "default": False},
             "code": {"type": "str", "no_log": True},
             "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
         },
@@ -442,8 +484,8 @@ def main() -> None:
     )
     is_present = module.params["state"] == "present"
     try:
-        changes = FirewallChanges(module, openings(module.params) if is_present else Openings())
-        provider = plan(changes, module.params["provider"] if is_present else None)
+        wanted = openings(module.params) if is_present else Openings()
+        changes, provider = plan_with_or_without_copy(module, wanted, module.params["provider"] if is_present else None)
         # Debian keeps ufw.conf when the packages are removed, so ignore the file if iptables is gone.
         settings = read(Path(ufw.SETTINGS)) if changes.has("iptables") else ""
         has_ufw = ufw.is_enabled(settings) or (bool(settings) and provider in ("ufw", "none"))
@@ -451,9 +493,11 @@ def main() -> None:
             changes.apply()
     except OSError as error:
         module.fail_json(msg=f"{error.filename}: {error.strerror}")
+    except UntriedError as error:
+        module.fail_json(msg=str(error), untried_rules=error.rules)
     except ValueError as error:
         module.fail_json(msg=str(error))
-    notices = list(dict.fromkeys(changes.placer.notices))
+    notices = changes.notices
     module.exit_json(changed=bool(changes.diff), provider=provider, has_ufw=has_ufw, notices=notices, diff=changes.diff)
 
 

@@ -8,7 +8,7 @@ from typing import Dict, Iterable, List, Mapping, NamedTuple, Optional, Sequence
 from xml.etree.ElementTree import Element, ParseError, fromstring
 
 from .._peers import ALL_TRAFFIC, PCS
-from .openings import VipPort, version_of
+from .openings import EVERYONE, VipPort, normal_port, version_of
 
 # A built-in policy that holds the rules for peers until firewalld has loaded cloudvip's own policies. Every firewalld
 # with policies has it, and it too applies to packets from any zone to the host.
@@ -18,6 +18,7 @@ PORTS_POLICY = "cloudvip-ports"
 BANS_POLICY = "cloudvip-bans"
 FORWARD_BANS_POLICY = "cloudvip-fw-bans"
 FORWARD_POLICY = "cloudvip-forward"
+OUT_POLICY = "cloudvip-out"
 # An ipset with a router's interfaces: see cloudvip-routed.xml.j2.
 ROUTED_SET = "cloudvip-routed"
 # A rule for a VIP's port looks like anybody's, so it has this priority as a mark: see cloudvip-ports.xml.j2.
@@ -110,8 +111,18 @@ def settings(answer: str) -> FirewalldPolicy:
 
 def as_option(port: VipPort) -> Dict[str, str]:
     """Return a port as the templates want it, with a network also for everyone."""
-    everyone = "::/0" if version_of(port.address) == 6 else "0.0.0.0/0"
-    return dict(port._replace(source=port.source or everyone)._asdict())
+    return dict(port._replace(source=port.source or EVERYONE[version_of(port.address)])._asdict())
+
+
+def open_ports(section: FirewalldPolicy) -> List[VipPort]:
+    """Return the ports that cloudvip's rules in a policy or a zone accept. Raises ValueError."""
+    found = []
+    for rule in section.rules:
+        if PORT_RULE.fullmatch(rule) and rule.endswith("accept"):
+            source, address = re.findall(r'address="(.*?)"', rule)
+            service = dict(re.findall(r'(port|protocol)="(.*?)"', rule))
+            found.append(normal_port(VipPort(address, service["protocol"], service["port"], source)))
+    return found
 
 
 def routed_entries(interfaces: Sequence[str]) -> List[str]:
@@ -213,6 +224,12 @@ def plan_entries(wanted: Sequence[str], now: Sequence[str]) -> List[List[str]]:
     added = [f"--add-entry={entry}" for entry in wanted if entry not in now]
     removed = [f"--remove-entry={entry}" for entry in now if entry not in wanted]
     return [[f"--ipset={ROUTED_SET}", *options] for options in (added, removed) if options]
+
+
+def admits_clients(calls: Sequence[List[str]]) -> bool:
+    """Return whether some calls add more than rules for the other nodes and for bans, which have no priority."""
+    additions = (option for call in calls for option in call if option.startswith("--add-"))
+    return any(not option.startswith("--add-rich-rule=rule family=") for option in additions)
 
 
 def in_safe_order(calls: Sequence[List[str]]) -> List[List[str]]:

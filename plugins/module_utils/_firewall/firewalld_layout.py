@@ -19,6 +19,8 @@ BEFORE_ZONES = -100
 IN_ZONE: Rank = (0, PORT_PRIORITY)
 _BEFORE_ALL_RULES = -32769
 _CLOSED = ("DROP", "REJECT", "%%REJECT%%")
+_REFUSES = re.compile(r" (drop|reject|icmp-block)( |$)")
+_MAKES_SEVERAL = re.compile(r" (service|icmp-block|icmp-type) ")
 # The zones that firewalld has for bans. They cannot be deleted, so a policy may name them.
 BLOCK = "block"
 DROP = "drop"
@@ -72,6 +74,25 @@ class FirewalldLayout(NamedTuple):
         rules = self.zones[name].rules if name in self.zones and part == "post" else ()
         last = max((_priority(rule) for rule in rules if not OURS.fullmatch(rule)), default=0)
         return (0, last) > rank
+
+    def late_refusals(self, zone: str) -> List[str]:
+        """Return the owner's rich rules that refuse packets in a zone, and come after cloudvip's rules for ports."""
+        rules = self.zones[zone].rules if zone in self.zones else ()
+        return [rule for rule in rules if _priority(rule) > PORT_PRIORITY and _REFUSES.search(rule)]
+
+    def is_late(self, zone: str, from_end: int) -> bool:
+        """Return whether a rule of nftables is sure to stem from one of the `late_refusals`.
+
+        nftables does not know the priorities, but has the rules in their order.
+
+        :param from_end: its number among the zone's refusals with a positive priority, where the last one has 1
+        """
+        return 0 < from_end <= len(self.late_refusals(zone))
+
+    def is_early(self, zone: str, from_end: int) -> bool:
+        """Return whether such a rule is sure to stem from none of them. Some rich rules make several of nftables."""
+        late = self.late_refusals(zone)
+        return from_end > len(late) and not any(map(_MAKES_SEVERAL.search, late))
 
     def has_rules_behind(self, rank: Rank) -> bool:
         """Return whether any rule of the owner's may come after a rank."""

@@ -15,20 +15,21 @@ from .trial import RuleText
 _Rules = Optional[Sequence[SpelledRule]]
 
 
-def of_nftables(name: str, ruleset: NftRuleset, path: str, options: Sequence[str]) -> RuleText:
+def of_nftables(ruleset: NftRuleset, path: str, options: Sequence[str]) -> RuleText:
     """Return a configuration that begins at a path, or a listing. options: those of nft."""
     written = partial(nftables.as_one_text, ruleset, path)
-    return RuleText(name, ruleset.listing, ["nft", *options, "--file", "-"], written, nftables.spell, nftables.paste)
+    command = ["nft", *options, "--file", "-"]
+    return RuleText(ruleset.listing, command, written, nftables.spell, nftables.paste, nftables.read)
 
 
-def of_iptables(name: str, version: int, text: str, table: FilterTable) -> RuleText:
+def of_iptables(version: int, text: str, table: FilterTable) -> RuleText:
     """Return a text in the format of iptables-save, of which `table` is the result of parsing."""
 
     def written(rules: _Rules) -> str:
         return iptables.filter_only(text if rules is None else iptables.edit(text, table, rules).text)
 
     command = iptables.trial_command(version)
-    return RuleText(name, table.listing, command, written, iptables.spell, iptables.paste, is_shared=True)
+    return RuleText(table.listing, command, written, iptables.spell, iptables.paste, iptables.read, is_shared=True)
 
 
 def _spell_for_ufw(rule: WantedRule) -> List[SpelledRule]:
@@ -37,9 +38,9 @@ def _spell_for_ufw(rule: WantedRule) -> List[SpelledRule]:
     return [] if is_negated and ufw.part_of(rule.chain) == "user" else iptables.spell(rule)
 
 
-def of_loaded_ufw(name: str, version: int, text: str, table: FilterTable) -> RuleText:
+def of_loaded_ufw(version: int, text: str, table: FilterTable) -> RuleText:
     """Return the loaded rules of ufw, as `of_iptables` does."""
-    found = of_iptables(name, version, text, table)
+    found = of_iptables(version, text, table)
     return found._replace(spell=_spell_for_ufw, adapt=partial(ufw.adapt, table.listing), conventions=ufw.CONVENTIONS)
 
 
@@ -50,8 +51,8 @@ def of_ufw_files(version: int, texts: Mapping[str, str], defaults: str) -> RuleT
         return ufw.joined(version, texts if rules is None else ufw_files(version, texts, rules), defaults)
 
     listing = ufw.listing_of(version, texts, defaults)
-    syntax = (iptables.trial_command(version), written, _spell_for_ufw, iptables.paste)
-    return RuleText("the files of ufw", listing, *syntax, partial(ufw.adapt, listing), ufw.CONVENTIONS, True)
+    syntax = (iptables.trial_command(version), written, _spell_for_ufw, iptables.paste, iptables.read)
+    return RuleText(listing, *syntax, partial(ufw.adapt, listing), ufw.CONVENTIONS, True)
 
 
 def ufw_files(version: int, texts: Mapping[str, str], rules: Sequence[SpelledRule]) -> Dict[str, str]:

@@ -10,7 +10,7 @@ from ipaddress import ip_network
 from typing import Callable, Container, Dict, List, NamedTuple, Optional, Sequence, Tuple
 
 from . import placement
-from .openings import MARK, PORTS, VRRP_NUMBER
+from .openings import FORWARD, MARK, PORTS, VRRP_NUMBER
 from .placement import ChainName, ListedRule, Listing, SpelledRule, WantedRule
 
 PROGRAMS = {4: "iptables", 6: "ip6tables"}
@@ -57,6 +57,23 @@ def spell(rule: WantedRule) -> List[SpelledRule]:
     each_way = [rule._replace(ways=[way]) for way in rule.ways] or [rule]
     lines = [f"{_match(each)} {end}".lstrip() for each in each_way]
     return [SpelledRule(each, identity(line), line) for each, line in zip(each_way, lines)]
+
+
+def read(chain: ChainName, listed: ListedRule) -> WantedRule:
+    """Return what a rule of cloudvip admits, as a rule for clients. Raises ValueError if it admits nothing."""
+    values: Dict[str, str] = {}
+    negation = ""
+    for name, value in _options(listed.line):
+        values[name] = negation + without_host_prefix(value)
+        negation = "!" if name == "!" else ""
+    if values.get("-j") != "ACCEPT":
+        raise ValueError(listed.text)
+    way = (values.get("-i", ""), values.get("-o", ""))
+    # ufw rewrites a range in its rules for users with the extension multiport.
+    ports = values.get("--dport", values.get("--dports", "")).replace(":", "-")
+    protocol = values.get("-p", "")
+    ends = (values.get("-s", ""), values.get("-d", ""))
+    return WantedRule(PORTS if protocol else FORWARD, chain, *ends, protocol, ports, (way,) if any(way) else ())
 
 
 def _match(rule: WantedRule) -> str:
@@ -123,7 +140,8 @@ def parse(text: str, version: int, origin: str = "", unmarked: Container[Tuple[s
             name, words = appended.groups()
             own_id = _own_identity(name, words, lines[number - 1], unmarked)
             where = f"{origin}:{number + 1}" if origin.startswith("/") else origin
-            rule = ListedRule(f"{where}: -A {name} {words}", own_id, number, bool(_BARE_REFUSAL.fullmatch(words)))
+            is_bare = bool(_BARE_REFUSAL.fullmatch(words))
+            rule = ListedRule(f"{where}: -A {name} {words}", own_id, number, is_bare, words if own_id else "")
             chains.setdefault((table, name), []).append(rule)
     return FilterTable(Listing({}, {}), None)
 

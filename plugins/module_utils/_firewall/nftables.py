@@ -4,7 +4,7 @@
 
 import re
 import zlib
-from itertools import groupby
+from itertools import groupby, product
 from typing import Callable, Dict, Iterator, List, Mapping, NamedTuple, Optional, Sequence, Tuple
 
 from . import placement
@@ -25,6 +25,7 @@ _HANDLE = re.compile(r" # handle (\d+)")
 _OWN = re.compile(rf'"({MARK}(?: routed [0-9a-f]{{8}}|(?: port| to)? [0-9a-f:.]+ (?:tcp|udp|vrrp)\b.*)?)"')
 _BARE_REFUSAL = re.compile(r"(counter( packets \d+ bytes \d+)? )?(drop|reject)\b.*")
 _FAMILIES = ("ip", "ip6", "inet", "arp", "bridge", "netdev")
+_COMMAND = re.compile(rf"^(?:add|insert) rule (?:(?:{'|'.join(_FAMILIES)}) )?\S+ \S+ ")
 _HEADER = {4: "ip", 6: "ip6"}
 # A copy gets the content of large sets from the node, because loading a blocklist takes many seconds.
 _LONG_LIST = re.compile(r"(?<=\{)([^{}]{2000})[^{}]{50000,}(?=\})")
@@ -150,11 +151,13 @@ class NftRuleset:
 
     def _add(self, names: Sequence[str], words: Sequence[str], where: NftStatement, line: int, verb: str) -> None:
         origin = f"{where.path}:{line}" if where.path else f"nftables, chain {' '.join(names)}"
-        text = f"{origin}: {' '.join(self.texts[where.path][where.start : where.end].split())[:400]}"
+        statement = " ".join(self.texts[where.path][where.start : where.end].split())
         # The rules that cloudvip adds by iptables are listed too, but with a counter.
         own = _OWN.fullmatch(words[-1]) if words[-3:-1] == ["accept", "comment"] and "counter" not in words else None
         is_bare = bool(_BARE_REFUSAL.fullmatch(" ".join(words)))
-        rule = ListedRule(text, own.group(1) if own else "", len(self.statements), is_bare)
+        rule = ListedRule(f"{origin}: {statement[:400]}", "", len(self.statements), is_bare)
+        if own:
+            rule = rule._replace(own_id=own.group(1), line=_COMMAND.sub("", statement))
         self.statements.append(where)
         rules = self.chains.setdefault((" ".join(names[:2]), names[2]), [])
         rules.insert(0 if verb == "insert" else len(rules), rule)
@@ -194,6 +197,23 @@ def spell(rule: WantedRule) -> List[SpelledRule]:
         words = [*first.get(rule.kind, ()), rule.protocol, rule.ports, *last]
     comment = " ".join(filter(None, [MARK, *words]))[:127]
     return [SpelledRule(rule, comment, f'{paste(rule)} comment "{comment}"')]
+
+
+def read(chain: ChainName, listed: ListedRule) -> WantedRule:
+    """Return what a rule of cloudvip for clients admits. Raises ValueError for the other rules."""
+    words = listed.own_id.split()[1:]
+    if words[:1] == ["port"]:
+        # Releases of nft list the same rule differently, but not its comment.
+        address, protocol, ports, *rest = words[1:]
+        source = rest.pop(0) if rest and "/" in rest[0] else ""
+        return WantedRule(PORTS, chain, source, address, protocol, ports, tuple((name, "") for name in rest))
+    if not words:
+        return WantedRule(FORWARD, chain)
+    sides = dict(re.findall(r'\b([io])ifname (\{.*?\}|"[^"]*")', listed.line))
+    if words[0] != "routed" or len(sides) != 2:
+        raise ValueError(listed.text)
+    incoming, outgoing = (re.findall(r'"(.*?)"', sides[side]) for side in "io")
+    return WantedRule(FORWARD, chain, ways=tuple(product(incoming, outgoing)))
 
 
 def _match(rule: WantedRule) -> str:

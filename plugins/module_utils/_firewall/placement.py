@@ -5,11 +5,10 @@
 A place counts only the owner's rules, so that it is the same with and without those of cloudvip.
 """
 
-import re
 from itertools import product
 from typing import Dict, Iterable, Iterator, List, Mapping, NamedTuple, Sequence, Tuple
 
-from .openings import FORWARD, HOOKS, PEERS, PORTS, TO_PEERS, Openings, version_of
+from .openings import HOOKS, PEERS, Openings, version_of
 
 # A table as nft names it, such as "ip filter", and a chain.
 ChainName = Tuple[str, str]
@@ -23,12 +22,14 @@ class ListedRule(NamedTuple):
     :param own_id: a comparable identity if cloudvip has added the rule; empty for other rules
     :param number: by which the parser finds the rule again
     :param is_bare_refusal: whether it drops or rejects without any condition
+    :param line: of a rule of cloudvip, its text without its chain
     """
 
     text: str
     own_id: str
     number: int
     is_bare_refusal: bool = False
+    line: str = ""
 
 
 class Listing(NamedTuple):
@@ -94,6 +95,12 @@ def for_peers(wanted: Openings, chain: ChainName, kind: str) -> List[WantedRule]
     return found
 
 
+def from_peers(listing: Listing, wanted: Openings) -> List[WantedRule]:
+    """Return the rules that admit the other nodes, for each input chain."""
+    inputs = (chain for chain, (hook, _drops) in listing.hooks.items() if hook == HOOKS[PEERS])
+    return [rule for chain in inputs for rule in for_peers(wanted, chain, PEERS)]
+
+
 def all_routed(wanted: Openings) -> Tuple[Tuple[str, str], ...]:
     """Return the ways of a router's rule."""
     return tuple((one, other) for one in wanted.interfaces for other in wanted.interfaces)
@@ -131,32 +138,3 @@ def difference(
             # iptables deletes the first rule with some words, so rules with the same words go together.
             surplus += [(chain, rule) for _place, rule in alike]
     return surplus, list(wanted.values())
-
-
-def without_trial(listing: Listing, wanted: Openings) -> List[WantedRule]:
-    """Return the rules of a node on which nothing can be tried: before a refusal without a condition, or at the end.
-
-    A rule of cloudvip that is in that chain already stays where it is.
-    """
-    found = []
-    for chain, (hook, drops) in listing.hooks.items():
-        owners = listing.owners(chain)
-        place = next((index for index, rule in enumerate(owners) if rule.is_bare_refusal), len(owners))
-        placed = WantedRule("", chain, place=place, tolerated=(0, place))
-        if hook == HOOKS[TO_PEERS] and (drops or place < len(owners)):
-            found += for_peers(wanted, chain, TO_PEERS)
-        elif hook == HOOKS[PORTS]:
-            for address, protocol, ports, source in wanted.ports:
-                rule = placed._replace(kind=PORTS, source=source, destination=address, protocol=protocol, ports=ports)
-                found += [rule] * (version_of(address) in versions_of(chain))
-        elif hook == HOOKS[FORWARD] and wanted.forward and (4 in versions_of(chain) or not wanted.interfaces):
-            is_owners = wanted.yields_forwarding and _may_forward(listing, chain)
-            found += [] if is_owners else [placed._replace(kind=FORWARD, ways=all_routed(wanted))]
-    return found
-
-
-def _may_forward(listing: Listing, chain: ChainName) -> bool:
-    """Return whether a chain without a rule of cloudvip accepts more than answers."""
-    rules = listing.chains.get(chain, ())
-    accepts = any(re.search(r"(?i)^(?!.*established).*\baccept\b", rule.text) for rule in rules)
-    return accepts and not any(rule.own_id for rule in rules)

@@ -29,7 +29,8 @@ def is_new(problem: Problem, wanted: Openings) -> bool:
     if problem["kind"] in (PEERS, TO_PEERS):
         return not problem["passes"]
     port = VipPort(problem["destination"], problem["protocol"], problem["ports"], problem["source"])
-    was_open = port in wanted.previous_ports or problem["interface"] in wanted.previous_interfaces
+    was_routed = problem["kind"] == FORWARD and wanted.before.forwards_between([problem["interface"]])
+    was_open = port in wanted.before.ports or was_routed
     return bool(problem["passes"] or not was_open)
 
 

@@ -8,45 +8,52 @@ import io
 import os
 import sys
 import zipfile
-from typing import Any, Callable, Iterator, List, NamedTuple, Optional, Sequence, Tuple
+from contextlib import contextmanager
+from typing import Any, Callable, Iterable, Iterator, List, NamedTuple, Optional, Sequence, Tuple
 
+from .._unexpected import describe
 from . import placement, refusals
 from .openings import FORWARD, PEERS, TO_PEERS, Openings, for_trial
-from .placement import Listing, SpelledRule, WantedRule
+from .placement import ChainName, ListedRule, Listing, SpelledRule, WantedRule
 from .refusals import Problem
 
 _MOVE = (
     "cloudvip can add its rule only before that one. Move the ban up: before the catch-all, and out of a chain "
     "that several rules jump to. In ufw, ban with `ufw deny`. Or delete the ban."
 )
-_UNTRIED = (
-    "Notice: {} could not be tried on a copy of the node's network ({}). cloudvip's rules go before a last `drop` or "
-    "`reject`, or at the end of their chains. Check that your bans and limits still hold, and try the ports."
-)
+_MOST_CHARACTERS = 300
+
+
+class NoCopyError(Exception):
+    """The firewall could not be tried on a copy. The text is the cause."""
 
 
 class RuleText(NamedTuple):
     """One form of a firewall's rules: the loaded ones, or those for the boot.
 
-    :param name: for messages
     :param command: loads the result of `written`
     :param written: returns all rules with only these of cloudvip; with None, as they are now
     :param spell: returns a rule in the firewall's syntax
     :param paste: the same without cloudvip's comment, for a person to add
+    :param read: returns what a rule of cloudvip for clients admits, or raises ValueError
     :param adapt: returns a rule at a place where this firewall can have it
     :param conventions: the chains that mean something to the firewall's program: see the trial's `Conventions`
     :param is_shared: whether other programs add their rules to the same chains
     """
 
-    name: str
     listing: Listing
     command: Sequence[str]
     written: Callable[[Optional[Sequence[SpelledRule]]], str]
     spell: Callable[[WantedRule], List[SpelledRule]]
     paste: Callable[[WantedRule], str]
+    read: Callable[[ChainName, ListedRule], WantedRule]
     adapt: Callable[[WantedRule], WantedRule] = lambda rule: rule
     conventions: Tuple[str, str] = ("", "")
     is_shared: bool = False
+
+    def spelled(self, rules: Iterable[WantedRule]) -> List[SpelledRule]:
+        """Return new rules in this firewall's syntax, at places where it can have them."""
+        return [each for rule in rules for each in self.spell(self.adapt(rule))]
 
 
 def load_package(code: str, directory: str, name: str) -> Any:
@@ -61,61 +68,58 @@ def load_package(code: str, directory: str, name: str) -> Any:
     return importlib.import_module(f"cloudvip_firewall_trial.{name}")
 
 
-class RulePlacer:
-    """Decides on cloudvip's rules in each form of a firewall. The methods raise ValueError if a run is refused.
+@contextmanager
+def trying(package: Callable[[str], Any]) -> Iterator[None]:
+    """Turn each exception of the trial into NoCopyError. package: returns one of its modules by the name."""
+    expected: Any = ()
+    try:
+        expected = package("trial").ERRORS
+        yield
+    except expected as error:
+        raise NoCopyError(" ".join(str(error).split())[:_MOST_CHARACTERS]) from error
+    except Exception as error:
+        raise NoCopyError(describe(error)) from error
 
-    :param package: returns the module `trial` of the package
+
+class RulePlacer:
+    """Decides on cloudvip's rules in each form of a firewall, by trials.
+
+    The methods raise ValueError if a run is refused, and NoCopyError.
+
+    :param package: returns a module of the package by its name
     """
 
-    def __init__(self, wanted: Openings, package: Callable[[], Any]) -> None:
+    def __init__(self, wanted: Openings, package: Callable[[str], Any]) -> None:
         self.wanted = wanted
-        self.notices: List[str] = []
         self._package = package
         self._trial: Any = None
-        self._tried: List[Tuple[Listing, List[WantedRule]]] = []
 
     def place(self, text: RuleText) -> List[SpelledRule]:
         """Return the rules that a form has to have. If that is a change, it has been tried."""
         has_work = self.wanted.peers or self.wanted.ports or self.wanted.forward
         if not (has_work and text.listing.hooks):
             return []
-        try:
-            return self._by_trial(text)
-        except self._package().ERRORS as error:
-            return self._spelled(text, self._without_trial(text, " ".join(str(error).split())[:300]))
-
-    def _by_trial(self, text: RuleText) -> List[SpelledRule]:
-        self._trial = self._trial or self._package().FirewallTrial(for_trial(self.wanted))
         owners = (text.command, text.written([]))
         now = (text.command, text.written(None))
-        planned = self._trial.plan(owners, now, text.conventions)
+        planned = self._ask(lambda trial: trial.plan(owners, now, text.conventions))
         refusals.refuse(self._describe(text, planned["problems"]))
-        needed = [self._wanted_rule(each) for each in planned["rules"] if each["kind"] != PEERS]
-        self._tried.append((text.listing, needed))
+        peers = placement.from_peers(text.listing, self.wanted)
         # A ban daemon puts its chains first at each start. That is no reason to move a rule that works.
         are_behind = any(place for _chain, place, _rule in text.listing.own())
-        rules = self._spelled(text, needed, are_behind and text.is_shared and self._trial.admits_peers(now))
+        if are_behind and text.is_shared and self._ask(lambda trial: trial.admits_peers(now)):
+            peers = [rule._replace(tolerated=(0, sys.maxsize)) for rule in peers]
+        needed = [self._wanted_rule(each) for each in planned["rules"] if each["kind"] != PEERS]
+        rules = placement.settled(text.listing, text.spelled([*peers, *needed]))
         if any(placement.difference(text.listing, rules)):
             changed = (text.command, text.written(rules))
-            refusals.refuse(self._describe(text, self._trial.prove(owners, changed, text.conventions)))
+            harms = self._ask(lambda trial: trial.prove(owners, changed, text.conventions))
+            refusals.refuse(self._describe(text, harms))
         return rules
 
-    def _without_trial(self, text: RuleText, reason: str) -> List[WantedRule]:
-        """Return the rules of another form that has the same chains, or else those that need no trial."""
-        self.notices.append(_UNTRIED.format(text.name, reason))
-        for listing, rules in self._tried:
-            same_chains = listing.hooks.keys() == text.listing.hooks.keys()
-            if same_chains and all(len(listing.owners(c)) == len(text.listing.owners(c)) for c in text.listing.chains):
-                return rules
-        return placement.without_trial(text.listing, self.wanted)
-
-    def _spelled(self, text: RuleText, needed: List[WantedRule], peers_stay: bool = False) -> List[SpelledRule]:
-        inputs = (chain for chain, (hook, _drops) in text.listing.hooks.items() if hook == "input")
-        peers = [rule for chain in inputs for rule in placement.for_peers(self.wanted, chain, PEERS)]
-        rules = [text.adapt(rule) for rule in (*peers, *needed)]
-        anywhere = (0, sys.maxsize)
-        rules = [rule._replace(tolerated=anywhere) if rule.kind == PEERS and peers_stay else rule for rule in rules]
-        return placement.settled(text.listing, (each for rule in rules for each in text.spell(rule)))
+    def _ask(self, question: Callable[[Any], Any]) -> Any:
+        with trying(self._package):
+            self._trial = self._trial or self._package("trial").FirewallTrial(for_trial(self.wanted))
+            return question(self._trial)
 
     def _wanted_rule(self, found: Problem) -> WantedRule:
         """Return a rule of the trial's. The node's own address is left out of those for the cluster's traffic."""

@@ -10,7 +10,7 @@ import re
 from typing import Dict, List, Mapping
 
 from . import iptables
-from .openings import FORWARD, HOOKS, PEERS, TO_PEERS
+from .openings import EVERYONE, FORWARD, HOOKS, PEERS, TO_PEERS
 from .placement import ChainName, ListedRule, Listing, SpelledRule, WantedRule
 
 SETTINGS = "/etc/ufw/ufw.conf"
@@ -89,7 +89,7 @@ def preamble(spelled: SpelledRule) -> str:
     rule = spelled.wanted
     if part_of(rule.chain) != "user":
         return ""
-    everyone = "::/0" if rule.chain[0].startswith("ip6") else "0.0.0.0/0"
+    everyone = EVERYONE[6 if rule.chain[0].startswith("ip6") else 4]
     source = iptables.without_host_prefix(rule.source)
     links = [f"{word}_{name}" for way in rule.ways for word, name in zip(("in", "out"), way) if name]
     action = "route:allow" if rule.kind == FORWARD else "allow"

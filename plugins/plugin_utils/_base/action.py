@@ -299,7 +299,11 @@ class Action(ActionBase):
         self, name: str, arguments: Mapping[str, Any], check_mode: bool | None = None
     ) -> dict[str, Any]:
         """Run a module on the node, and return its result. Raises RefusalError if it has failed."""
-        result = self.module(name, arguments, check_mode)
+        return self.succeeded(self.module(name, arguments, check_mode))
+
+    @staticmethod
+    def succeeded(result: dict[str, Any]) -> dict[str, Any]:
+        """Return a module's result. Raises RefusalError if the module has failed."""
         if result.get("failed"):
             raise RefusalError("\n".join(filter(None, (result.get("msg"), result.get("module_stderr")))))
         return result

@@ -122,7 +122,7 @@ def build(raw: object, settings: Settings) -> Model:
         ],
         "absent": [_as_data(vip, bindings[vip.name]) for vip in vips if vip.state == "absent"],
     }
-    if model["router"] and settings.forwarding == "auto":
+    if (model["router"] or unattached) and settings.forwarding == "auto":
         model["yields_forwarding"] = True
     if links := heartbeat_links(talking, ports, bindings):
         model["heartbeat_links"] = links

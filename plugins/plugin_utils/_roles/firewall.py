@@ -12,10 +12,13 @@ from ...module_utils._firewall.firewalld_layout import BLOCK, LAST
 from .._agent.shipping import firewall_trial
 from .._agent.site import site
 from .._base.action import Action
+from .._base.consent import Consent, given_codes
 from .._base.problems import RefusalError
 from .._base.types import Model
 from .._base.values import switch
 from .._engines import ENGINES
+from .._inventory.inputs import facts_of
+from .._model.applied import applied_model, newest, own_generation
 from . import ban_daemons, firewall_opening
 from .role import RolePlanner
 
@@ -39,6 +42,10 @@ _CYCLE = (
     "every boot. Choose auto, nftables or ufw. Or, if the node no longer needs cloud-init, run there: "
     "touch /etc/cloud/cloud-init.disabled; systemctl daemon-reload"
 )
+
+
+class NoCopyRefusalError(RefusalError):
+    """The firewall could not be tried on a copy, and the inventory asks for more than it admits now."""
 
 
 class FirewallPlanner(RolePlanner):
@@ -108,7 +115,9 @@ class FirewallPlanner(RolePlanner):
         active = firewall_opening.active_opening(stored, fact, task.node)
         kept = active if keep_open else None
         plan = firewall_opening.plan(self.model, task.node, states, bool(switch(self.input("pcs"))), kept)
-        plan["admitted"] = firewall_opening.admitted(self.model, task.node, plan, active)
+        admitted = firewall_opening.admitted(self.model, task.node, plan, active, applied_model(fact))
+        given = given_codes(task)
+        plan["admitted"] = {**admitted, "add_untried": bool(given) and self._consent().code in given}
         plan["former_interfaces"] = firewall_opening.former_interfaces(active, plan["interfaces"], fact)
         plan["ban_advice"] = ban_daemons.advice(states, self.model["addresses"].values()) if plan["services"] else []
         return {**plan, "firewalld_runs": states[_FIREWALLD] == "active"}
@@ -128,8 +137,20 @@ class FirewallPlanner(RolePlanner):
                 yield f"reload {_FIREWALLD}" if ["--reload"] in found["commands"] else _RULES_DIFFER
 
     def _predict(self, module: str, **options: Any) -> dict[str, Any]:
-        arguments = {**options, "code": firewall_trial()}
-        return self.task.module_or_refuse(f"cloudvip.ha.{module}", arguments, check_mode=True)
+        found = self.task.module(f"cloudvip.ha.{module}", {**options, "code": firewall_trial()}, check_mode=True)
+        if found.get("untried_rules"):
+            instruction = self._consent().instruction(given_codes(self.task))
+            raise NoCopyRefusalError(f"{found['msg']}\n  To add them untried, {instruction}.")
+        if "untried_rules" in found:
+            raise NoCopyRefusalError(found["msg"])
+        return self.task.succeeded(found)
+
+    def _consent(self) -> Consent:
+        """Return the consent to rules that could not be tried, which holds for all nodes of the cluster."""
+        cluster = self.model.get("cluster", "")
+        facts = facts_of(self.task.in_play(self.model["nodes"]), self.task.hostvars, {})
+        generation = max(map(own_generation, newest(cluster, facts.values())), default=0)
+        return Consent(cluster, generation, firewall_opening.plan_for_consent(self.model))
 
     def _read_state(self) -> tuple[dict[str, str], str]:
         """Return the systemd states of the engines, firewalld and ban daemons, and the JSON of the stored `Opening`."""
@@ -147,6 +168,19 @@ def refuse_conflicting_rules(task: Action, model: Model) -> None:
     """Refuse new openings that the owner's rules forbid, before the cloud is changed. The survey checks the rest."""
     stored = task.variables["ansible_facts"]["cloudvip_vnic"].get("site") or {}
     wanted = site(model, task.node)
+    task.load_role(FirewallPlanner.name)
+    if model.get("unattached"):
+        _refuse_untried_pods(task, model)
     if "asymmetric_paths" in model or any(stored.get(key) != wanted.get(key) for key in _OPENED_BY):
-        task.load_role(FirewallPlanner.name)
-        FirewallPlanner(task).final_plan()
+        FirewallPlanner(task, model).final_plan()
+
+
+def _refuse_untried_pods(task: Action, model: Model) -> None:
+    """Refuse new PODs whose forwarding cannot be tried, before their interfaces are attached."""
+    try:
+        FirewallPlanner(task, firewall_opening.with_new_pods(model, task.node)).final_plan()
+    except NoCopyRefusalError:
+        raise
+    except RefusalError:
+        # What the owner's rules do with the interfaces depends on their real names, which the survey will know.
+        return

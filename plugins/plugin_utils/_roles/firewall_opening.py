@@ -7,7 +7,7 @@ from __future__ import annotations
 import json
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, cast
 
 from ...module_utils._peers import PCS, Traffic
 from .._agent.bindings import vip_interfaces
@@ -81,18 +81,46 @@ def plan(model: Model, node: str, states: Mapping[str, str], pcs: bool, kept: Op
     }
 
 
-def admitted(model: Model, node: str, opening: Mapping[str, Any], active: Opening) -> dict[str, Any]:
-    """Return the options of the module packet_filter for the fields of an `Opening`. active: that of the last run."""
+def admitted(
+    model: Model, node: str, opening: Mapping[str, Any], active: Opening, applied: Model | None
+) -> dict[str, Any]:
+    """Return the options of the module packet_filter for the fields of an `Opening`.
+
+    :param active: the opening of the last run, and `applied` its model if the node has stored one
+    """
     vips = [vip for group in model.get("groups", ()) for vip in group["vips"] if vip.get("ports")]
     bindings = {vip["address"]: vip.get("bindings", {}).get(node) for vip in vips}
+    return {
+        **_traffic(model, opening),
+        "links": {address: binding["interface"] for address, binding in bindings.items() if binding},
+        "previous": _traffic(applied or model, active._asdict()),
+    }
+
+
+def _traffic(model: Model, opening: Mapping[str, Any]) -> dict[str, Any]:
     return {
         **{key: opening[key] for key in ("peers", "services", "ports")},
         "forward": opening["router"],
         "interfaces": [] if opening["forwards_all"] else opening["interfaces"],
         "yields_forwarding": bool(model.get("yields_forwarding")) and not opening["forwards_all"],
-        "links": {address: binding["interface"] for address, binding in bindings.items() if binding},
-        "previous": {"ports": active.ports, "interfaces": active.interfaces},
     }
+
+
+def plan_for_consent(model: Model) -> list[str]:
+    """Return what a consent to untried rules names: all that the inventory opens to clients.
+
+    The lines are the same on all nodes, and before and after new PODs have got their interfaces.
+    """
+    vips = [*(vip for group in model["groups"] for vip in group["vips"]), *model.get("unattached", ())]
+    opened = ([vip["address"], vip.get("ports"), vip.get("routes")] for vip in vips)
+    return [f"forwarding: {model.get('forwarding')}", *(json.dumps(each, sort_keys=True) for each in opened)]
+
+
+def with_new_pods(model: Model, node: str) -> Model:
+    """Return a model in which the PODs that are not attached yet have an interface, with a made-up name."""
+    pods = [{**pod, "bindings": {node: {"interface": "new-pod"}}} for pod in model["unattached"]]
+    is_router = model["forwarding"] != "none"
+    return cast("Model", {**model, "router": is_router, "groups": [*model["groups"], {"vips": pods}]})
 
 
 def former_interfaces(active: Opening, routed: Sequence[str], fact: Mapping[str, Any]) -> list[str]:

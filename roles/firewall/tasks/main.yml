@@ -14,6 +14,7 @@
     ports: "{{ __firewall_plan.ports }}"
     links: "{{ __firewall_plan.admitted.links }}"
     previous: "{{ __firewall_plan.admitted.previous }}"
+    add_untried: "{{ __firewall_plan.admitted.add_untried }}"
   when: __firewall_plan.lacks_rules
 
 - name: Show what could not be tried, and what the firewall's owner should change

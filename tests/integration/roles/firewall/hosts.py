@@ -175,6 +175,14 @@ case "$1" in
   *) exit 1 ;;
 esac
 """
+# Code that takes the capability to make namespaces from a module, as the root of a container lacks it.
+WITHOUT_SYS_ADMIN = """
+import ctypes
+header, sets = (ctypes.c_uint32 * 2)(0x20080522, 0), (ctypes.c_uint32 * 6)()
+ctypes.CDLL(None).capget(header, sets)
+sets[0] &= ~(1 << 21)
+ctypes.CDLL(None).capset(header, sets)
+"""
 _numbers = count()
 
 
@@ -202,8 +210,7 @@ class Host:
         self.environment: dict[str, str] = {}
         # Further arguments of `mount`, for each program that runs on the node.
         self.mounts: list[str] = []
-        # Python code that runs before each module.
-        self.preamble = ""
+        self._preamble = ""
         self.source_ports = cycle(range(10000, 32000))
         self._files(program)
 
@@ -379,6 +386,9 @@ class Host:
             self.run("ip6tables-restore", "/etc/iptables/rules.v6")
         if self.provider == "nftables":
             self.run("nft", "-f", "/etc/nftables.conf")
+        if self.provider == "firewalld":
+            # The stub of firewalld filters nothing, but the role needs its table for a trial.
+            self.run("nft", "add", "table", "inet", "firewalld")
         if self.provider == "ufw":
             for six in ("", "6"):
                 self.run(f"ip{six}tables-restore", stdin=UFW_FRAME.format(ufw=f"ufw{six}"))
@@ -407,6 +417,15 @@ class Host:
         """Open the firewall for exactly these options of the module packet_filter, and return the result."""
         return self.module("packet_filter", release=release, **openings)
 
+    @contextmanager
+    def running_first(self, preamble: str) -> Iterator[None]:
+        """Run some Python code before each module, for the duration of the block."""
+        self._preamble = preamble
+        try:
+            yield
+        finally:
+            self._preamble = ""
+
     def close(self) -> dict[str, Any]:
         """Undo `open`, and return the result."""
         return self.module("packet_filter", state="absent")
@@ -417,7 +436,7 @@ class Host:
         arguments = json.dumps({"ANSIBLE_MODULE_ARGS": {**options, "_ansible_check_mode": check}}).encode()
         package = "plugins" if release else "ansible_collections.cloudvip.ha.plugins"
         program = MODULE.format(path=str(release or ""), package=package, name=name, arguments=arguments)
-        said = self.run(str(interpreter()), stdin=self.preamble + program, check=False)
+        said = self.run(str(interpreter()), stdin=self._preamble + program, check=False)
         answer: dict[str, Any] = json.loads(said)
         return answer
 

@@ -13,7 +13,16 @@ import pytest
 
 from tests.integration.roles.firewall import rule_sets
 from tests.integration.roles.firewall.daemons import real_host
-from tests.integration.roles.firewall.hosts import ADDRESSES, COROSYNC, NODE, PEER, STRANGER, VIP, Host
+from tests.integration.roles.firewall.hosts import (
+    ADDRESSES,
+    COROSYNC,
+    NODE,
+    PEER,
+    STRANGER,
+    VIP,
+    WITHOUT_SYS_ADMIN,
+    Host,
+)
 from tests.integration.roles.firewall.probes import PROBES, SERVICES, SIDES, Probe, passing
 
 pytestmark = [pytest.mark.root]
@@ -157,6 +166,10 @@ def test_a_run_opens_what_the_inventory_names_and_lifts_no_ban(
             assert host.open(openings).get("changed") is False, moment
             if moment == "after the run":
                 host.boot()
+        state = host.rules(), host.files()
+        with host.running_first(WITHOUT_SYS_ADMIN):
+            assert host.open({**openings, "previous": openings}).get("changed") is False, "without a copy"
+        assert (host.rules(), host.files()) == state
         assert not has_limit or admitted_in_a_burst(host) <= limit
         assert not host.close().get("failed")
         changed = passing(host, ALL_PROBES) ^ before

@@ -18,14 +18,6 @@ CLIENTS_ONLY = {**SERVER, "peers": []}
 AUTO = {**ROUTER, "ports": [], "yields_forwarding": True}
 OUTWARDS = Probe(STRANGER, FAR, "tcp", 443, 4)
 INWARDS = Probe(FAR, STRANGER, "tcp", 443, 4)
-# Takes the capability to make namespaces from a process, as the root of a container lacks it.
-WITHOUT_SYS_ADMIN = """
-import ctypes
-header, sets = (ctypes.c_uint32 * 2)(0x20080522, 0), (ctypes.c_uint32 * 6)()
-ctypes.CDLL(None).capget(header, sets)
-sets[0] &= ~(1 << 21)
-ctypes.CDLL(None).capset(header, sets)
-"""
 NFTABLES = """flush ruleset
 table inet own {{
     set banned {{ type ipv4_addr; elements = {{ 192.0.2.99 }}; }}
@@ -228,19 +220,6 @@ def test_a_configuration_that_nft_would_reject_is_not_written(node):
 
     assert "twenty-two" in node.open(SERVER)["msg"]
     assert (node.rules(), node.files()) == before
-
-
-@pytest.mark.parametrize("host", ["iptables", "nftables"], indirect=True)
-def test_a_node_that_cannot_make_a_copy_is_opened_and_the_run_says_so(host):
-    host.preamble = WITHOUT_SYS_ADMIN
-    (host.etc / "nftables.d/more.nft").write_text("")
-    host.boot()
-
-    answer = host.open(SERVER)
-
-    assert "no network namespace can be made" in answer["notices"][0]
-    assert (clients(host), passing(host, [HEARTBEAT])) == (BOTH, {HEARTBEAT})
-    assert not host.open(SERVER)["changed"]
 
 
 @SLOW

@@ -5,8 +5,9 @@ from __future__ import annotations
 
 import contextlib
 
-from ansible_collections.cloudvip.ha.plugins.module_utils._firewall import firewalld, iptables, nftables, placement
-from ansible_collections.cloudvip.ha.plugins.module_utils._firewall.openings import PEERS, Openings, OpenPort
+from ansible_collections.cloudvip.ha.plugins.module_utils._firewall import firewalld, forms, iptables, nftables
+from ansible_collections.cloudvip.ha.plugins.module_utils._firewall.openings import Openings, OpenPort, VipPort
+from ansible_collections.cloudvip.ha.plugins.module_utils._firewall.untried import RuleKeeper
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -14,7 +15,8 @@ from tests.unit.plugins.module_utils._firewall.test_firewalld import LISTED, SET
 from tests.unit.plugins.module_utils._firewall.test_iptables import table
 from tests.unit.plugins.properties.damage import damaged
 
-WANTED = Openings(["192.0.2.12"], [OpenPort("vrrp", None), OpenPort("udp", "5405-5412")], True)
+PORT = VipPort("192.0.2.50", "tcp", "440-445", "10.0.0.0/8")
+WANTED = Openings(["192.0.2.12"], [OpenPort("vrrp", None), OpenPort("udp", "5405-5412")], True, ports=[PORT])
 CHAINS = st.sampled_from(["INPUT", "FORWARD", "guard", "inner"])
 RULE = st.builds(
     "-A {} {}-j {}".format,
@@ -41,18 +43,11 @@ POLICY = """<policy target="CONTINUE"><egress-zone name="HOST"/>
 ZONES = 'a{sa{sas}} 2 "lan" 1 "sources" 1 "10.0.0.0/8" "public" 2 "interfaces" 2 "ens3" "ens5" "sources" 0'
 
 
-def placed(listing: placement.Listing, wanted: Openings, spell) -> list[placement.SpelledRule]:
-    inputs = (chain for chain, (hook, _drops) in listing.hooks.items() if hook == "input")
-    rules = [rule for chain in inputs for rule in placement.for_peers(wanted, chain, PEERS)]
-    rules += placement.without_trial(listing, wanted)
-    return placement.settled(listing, (each for rule in rules for each in spell(rule)))
-
-
 @given(st.lists(RULE, max_size=8).map(lambda lines: table(*lines)) | damaged(SAVED))
 def test_adding_our_iptables_rules_is_idempotent_and_removing_them_restores_the_original(text: str) -> None:
     def edit(text: str, wanted: Openings) -> iptables.IptablesEdit:
         parsed = iptables.parse(text, 4)
-        return iptables.edit(text, parsed, placed(parsed.listing, wanted, iptables.spell))
+        return iptables.edit(text, parsed, RuleKeeper(wanted).place(forms.of_iptables(4, text, parsed)))
 
     edited = edit(text, WANTED).text
 
@@ -64,7 +59,7 @@ def test_adding_our_iptables_rules_is_idempotent_and_removing_them_restores_the_
 def test_adding_our_nftables_rules_is_idempotent_and_removing_them_restores_the_original(text: str) -> None:
     def edit(text: str, wanted: Openings) -> str:
         saved = nftables.NftRuleset(lambda _pattern: {}).parse("file", text)
-        return nftables.files(saved, placed(saved.listing, wanted, nftables.spell))["file"]
+        return nftables.files(saved, RuleKeeper(wanted).place(forms.of_nftables(saved, "file", ())))["file"]
 
     with contextlib.suppress(ValueError):
         edited = edit(text, WANTED)
