@@ -23,7 +23,7 @@ from cloudvip.clouds import CLOUDS
 from cloudvip.core import checks
 from cloudvip.core.config_file import load
 from cloudvip.core.mover import Mover
-from cloudvip.core.router import gate, rules
+from cloudvip.core.router import gate, kernel
 from cloudvip.core.router.settings import routing_of
 from cloudvip.engines.registry import ENGINES
 from cloudvip.report.doctor.node import ExaminedNode
@@ -144,15 +144,13 @@ def _nftables(node: ExaminedNode) -> Iterator[Finding]:
     """Dry-run the router's nftables table, and check that the kernel supports the XFRM policies of router/gate.py."""
     routing = routing_of(node.config)
     subject = "SNAT and isolation"
-    chains = rules.chains_of(routing, node.interfaces, routing.isolated, is_waiting=True)
+    chains = kernel.all_chains(routing, node.interfaces, routing.isolated, is_waiting=True, has_gate=routing.is_gated)
     try:
         if routing.is_gated:
-            chains.update(rules.gate_chains(routing.snat_addresses))
             gate.listing(node.mover.netdev)
         # The playbooks install nft before the trial, but it may be missing if the role vip_agent is used alone.
         if chains and shutil.which("nft"):
-            script = rules.DELETE + rules.table(chains)
-            process.run(["nft", "--check", "--file", "-"], script.encode("utf-8"), rules.SECONDS)
+            kernel.check_table(chains)
     except (NetdevError, process.ProcessError) as error:
         if isinstance(error.__cause__ or error, process.TimedOutError):
             yield probe_failure(subject, error)

@@ -29,6 +29,15 @@
 - name: Converge | Restart the router services if their files have changed
   ansible.builtin.meta: flush_handlers
 
+# Without a table, the service begins by closing the router, which may be forwarding already. main.yml applies the
+# configuration again and reports a failure, once the service is there to keep trying.
+- name: Converge | Load the nftables table before the service starts
+  ansible.builtin.command:
+    argv: [/usr/sbin/cloudvip, router, apply]
+  register: __router_loaded
+  changed_when: __router_loaded.stdout | default('') is truthy
+  failed_when: false
+
 - name: Converge | Start the services
   ansible.builtin.systemd_service:
     name: "{{ __router_unit }}"

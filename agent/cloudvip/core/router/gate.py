@@ -50,12 +50,16 @@ class XfrmPolicy(NamedTuple):
         return f"src {_ANY} dst {self.destination}{match} dir {self.direction} {_UNMARKED}"
 
 
+# cloudvip-router.service sets this policy too, with `ip` alone, so that a boot does not depend on the agent.
+NO_FORWARDING = XfrmPolicy("block", "fwd")
+
+
 def policies(translated: Collection[str]) -> Set[XfrmPolicy]:
     """Return the XFRM policies that block unmarked packets, given the SNAT addresses in `translated`.
 
     Without our nftables table, replies to translated connections would reach this node itself, which would reset them.
     """
-    found = {XfrmPolicy("block", "fwd")}
+    found = {NO_FORWARDING}
     for address in translated:
         found |= {XfrmPolicy("block", "in", address + "/32", protocol) for protocol in (_TCP, _UDP)}
         found.add(XfrmPolicy("allow", "in", address + "/32", _TCP, _SSH))

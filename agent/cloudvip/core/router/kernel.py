@@ -5,7 +5,7 @@ import contextlib
 import os
 import re
 from ipaddress import IPv4Network
-from typing import Any, Iterable, List, Mapping, Optional, Sequence, Set, Tuple
+from typing import Any, Iterable, List, Mapping, Optional, Sequence, Set
 
 from cloudvip.base import nftables, process
 from cloudvip.base.clock import Deadline
@@ -21,6 +21,7 @@ from cloudvip.core.router.syntax import Chains
 
 # State file of the loaded nftables table: the text given to nft, nft's listing afterwards (None if that failed), the
 # ruleset's generation at that listing, the isolated VIPs, and the rules that the holder and the standbys share.
+# Until this file exists, each start of cloudvip-router.service closes the gate.
 _LOADED = "router-table"
 # State file with the customers whose connections the kernel may track.
 _OWNERS = "router-owners"
@@ -108,8 +109,19 @@ def _listed(loaded: Mapping[str, Any]) -> str:
 def apply(mover: Mover, only_table: bool = False) -> List[str]:
     """Set the router's nftables table, forwarding sysctls and routes as configured, and return the changes.
 
+    Any exception leaves a router without a table closed, until a later call succeeds.
     only_table: leave the routes and sysctls alone. Raises ConfigError, OSError, NetdevError and ProcessError.
     """
+    try:
+        return _apply(mover, only_table)
+    except Exception:
+        # The first error names the cause, so a second one must not replace it.
+        with contextlib.suppress(NetdevError, OSError):
+            _close_without_table(mover)
+        raise
+
+
+def _apply(mover: Mover, only_table: bool) -> List[str]:
     with mover.state.lock(_LOCK, wait=True):
         config = mover.config()
         interfaces = mover.netdev.read()
@@ -124,6 +136,22 @@ def apply(mover: Mover, only_table: bool = False) -> List[str]:
             done += _set_sysctls(["ip_forward", *_forwarding(routing.interface_names(interfaces))], "1")
             done += _raise_conntrack_limit()
         return done + _put_routes(mover, routing, interfaces)
+
+
+def _close_without_table(mover: Mover) -> None:
+    """Close the gate unless the kernel has a table of ours, even an outdated one. Raises NetdevError and OSError."""
+    if _is_table_in_place(mover):
+        return
+    if gate.put(mover.netdev, gate.read(mover.netdev) | {gate.NO_FORWARDING}):
+        mover.log.warning(f"router: nothing is forwarded until the table {rules.TABLE} is loaded")
+
+
+def _is_table_in_place(mover: Mover) -> bool:
+    try:
+        return f"table {rules.TABLE}\n".encode("ascii") in process.run(["nft", "list", "tables"])
+    except process.ProcessError:
+        # A table outlasts the program nft.
+        return bool((mover.state.read(_LOADED) or {}).get("table"))
 
 
 def remove(mover: Mover) -> List[str]:
@@ -154,12 +182,15 @@ def _put_table(
 ) -> List[str]:
     """Load the nftables table, set the gate's XFRM policies, and return the changes.
 
-    A policy is set only while the table marks the packets that it matches, or if the table cannot be loaded.
+    A policy is set only while the table marks the packets that it matches, or while there is no table.
     lost: the ranges that are taken from their customers.
     """
     ip = mover.netdev
     isolated = _isolated(mover, routing, interfaces)
-    chains, policies = _wanted_chains_and_policies(mover, routing, interfaces, isolated)
+    is_waiting = routing.sync is not None and not is_settled(mover, claimed_name(mover, routing.sync.group))
+    has_gate = bool(isolated or routing.is_gated) and not migrations.is_service_running(mover.state)
+    chains = all_chains(routing, interfaces, isolated, is_waiting, has_gate)
+    policies = gate.policies(routing.snat_addresses) if has_gate else set()
     table = rules.table(chains)
     loaded = mover.state.read(_LOADED) or {}
     lasting = rules.chains_of(routing, interfaces, isolated, False)
@@ -172,16 +203,11 @@ def _put_table(
     is_up_to_date = is_in_force and has_same_table
     done = []
     if (table or listed) and not is_up_to_date:
-        if loaded and not has_same_table:
+        if loaded and listed and not has_same_table:
             done += gate.put(ip, policies & gate.read(ip))
         if loaded and not has_same_lasting:
             done += _withdraw_routes(mover, routing, lost)
-        try:
-            _change(chains, table, listed if is_as_loaded else "")
-        except process.ProcessError:
-            if not is_in_force:
-                gate.put(ip, policies)
-            raise
+        _change(chains, table, listed if is_as_loaded else "")
         done.append(f"nft {'replace' if table else 'delete'} table {rules.TABLE}")
         _record_loaded(mover, chains, table, lasting, isolated)
     elif is_in_force and generation != loaded.get("generation"):
@@ -191,22 +217,24 @@ def _put_table(
     return done + gate.put(ip, policies) + migrations.remove_rules(ip)
 
 
-def _wanted_chains_and_policies(
-    mover: Mover, routing: Routing, interfaces: Sequence[Interface], isolated: Sequence[Vip]
-) -> Tuple[Chains, Set[gate.XfrmPolicy]]:
-    """Return the chains that the table should have, and the XFRM policies that the gate should have."""
-    is_waiting = routing.sync is not None and not is_settled(mover, claimed_name(mover, routing.sync.group))
+def all_chains(
+    routing: Routing, interfaces: Sequence[Interface], isolated: Sequence[Vip], is_waiting: bool, has_gate: bool
+) -> Chains:
+    """Return the whole table: the chains of rules.chains_of(), with the IPsec exemption, clamp, drop log and marks."""
     # has_table() does not require the exemption, the clamp or the log, so that a table without them moves no group.
     chains = rules.exempt_ipsec(rules.chains_of(routing, interfaces, isolated, is_waiting))
     if chains and routing.interface_names(interfaces):
         chains.update(rules.clamping(routing, interfaces))
     if chains and routing.logs_drops:
         chains = with_log(chains, routing, interfaces)
-    has_gate = (isolated or routing.is_gated) and not migrations.is_service_running(mover.state)
-    if not has_gate:
-        return chains, set()
-    chains.update(rules.gate_chains(routing.snat_addresses))
-    return chains, gate.policies(routing.snat_addresses)
+    if has_gate:
+        chains.update(rules.gate_chains(routing.snat_addresses))
+    return chains
+
+
+def check_table(chains: Chains) -> None:
+    """Ask the kernel whether apply() could load these chains, and change nothing. Raises ProcessError."""
+    _load(rules.DELETE + rules.table(chains), "--check")
 
 
 def _listed_before_loading(loaded: Mapping[str, Any]) -> str:
@@ -246,16 +274,16 @@ def _change(chains: Chains, table: str, intact: str) -> None:
     _load(rules.DELETE + table)
 
 
-def _load(script: str) -> None:
+def _load(script: str, *options: str) -> None:
     """Run nft's commands, without the exemption for IPsec if that rule is refused. Raises ProcessError."""
     try:
-        process.run(["nft", "--file", "-"], script.encode("utf-8"), rules.SECONDS)
+        process.run(["nft", *options, "--file", "-"], script.encode("utf-8"), rules.SECONDS)
     except process.ProcessError as error:
         # The rule needs Linux 4.20 and nft 0.9.1. Only some versions of nft quote the rule, but all name its line.
         lines = {str(n) for n, line in enumerate(script.splitlines(), 1) if rules.IPSEC_EXEMPTION in line}
         if rules.IPSEC_EXEMPTION not in str(error) and lines.isdisjoint(re.findall(r"stdin:(\d+):", str(error))):
             raise
-        _load(script.replace(rules.IPSEC_EXEMPTION, ""))
+        _load(script.replace(rules.IPSEC_EXEMPTION, ""), *options)
 
 
 def _stored_owners(mover: Mover) -> List[RangeOwner]:

@@ -195,7 +195,8 @@ def _network(reader: Reader) -> RoutedNetwork:
     inbound, outbound = (
         tuple(map(_permit, reader.objects(key))) if key in reader.names() else None for key in ("inbound", "outbound")
     )
-    name = reader.text("name", bool, "a name")
+    # Rules, logs and reports could not encode a stored name with a byte that is not UTF-8.
+    name = reader.text("name", bool, "a name").encode("utf-8", "replace").decode("utf-8")
     return RoutedNetwork(name, destination, known_as, _address(reader, "via"), inbound, outbound)
 
 

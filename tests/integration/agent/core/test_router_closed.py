@@ -2,6 +2,8 @@
 """A router in a real kernel fails closed, and knows when it does not forward."""
 
 import json
+import re
+import shutil
 import sys
 import time
 
@@ -12,9 +14,25 @@ from cloudvip.core.router.settings import routing_of
 
 from tests.integration.agent.core.test_router import CUSTOMERS, LISTEN, POD_VIP, Router
 from tests.integration.agent.network import PROGRAM, network
+from tests.unit.interpreter import ROOT
 
 CLUSTER = {"interface": "eth0", "addresses": ["10.0.0.1", "10.0.0.2"], "traffic": [{"protocol": "udp", "ports": "7"}]}
 DROP = "nft 'add table ip t; add chain ip t c {{ type filter hook forward priority 0; }}; add rule ip t c {} drop'"
+# Shell commands that stop `router apply`, which runs after them in the node's directory and in a mount namespace.
+FAULTS = {
+    "nft fails": "mount --bind /bin/false /usr/sbin/nft",
+    "nft is missing": "mount -t tmpfs tmpfs /usr/sbin",
+    "config.json is damaged": "truncate --size=40 config.json",
+    "a bug": "mkdir -p bug; echo sha256 = None > bug/hashlib.py; PYTHONPATH=$PWD/bug:$PYTHONPATH",
+}
+TRIAL = """
+import sys
+from cloudvip.base.state import State
+from cloudvip.core.mover import Mover
+from cloudvip.report import trial
+mover = Mover(sys.argv[1] + "/config.json", State(sys.argv[1] + "/staged"), checks_file=sys.argv[1] + "/checks.json")
+print(trial.configuration(mover, mover.config_file))
+"""
 
 
 @pytest.fixture
@@ -101,13 +119,97 @@ def test_an_isolated_pod_forwards_only_from_where_a_route_leads_back(router):
     assert reaches("n3", "10.0.0.3")
 
 
-def test_a_router_forwards_nothing_if_nft_fails(router):
-    router.configure(snat=True)
-    broken = 'mount --bind /bin/false /usr/sbin/nft; exec "$@"'
-    command = [sys.executable, "-c", PROGRAM, str(router.machines.directory / "n1"), "cloudvip", "router", "apply"]
+def apply_command(router):
+    return [sys.executable, "-c", PROGRAM, str(router.machines.directory / "n1"), "cloudvip", "router", "apply"]
 
-    assert "nft failed" in router.machines.run("n1", "unshare", "--mount", "sh", "-ec", broken, "-", *command).stderr
+
+def stand_in_for_nft(directory, script):
+    """Return a wrapper whose command gets a shell script in the place of nft. The script has the real one as $nft."""
+    fake = directory / "nft"
+    fake.write_text(f"#!/bin/sh -e\nnft={shutil.copy('/usr/sbin/nft', directory / 'real')}\n{script}")
+    fake.chmod(0o755)
+    return ["unshare", "--mount", "sh", "-ec", f'mount --bind {fake} /usr/sbin/nft; exec "$@"', "-"]
+
+
+def apply_despite(router, fault):
+    """Run `router apply` with one of the FAULTS, which has to stop it."""
+    script = f'cd {router.machines.directory}/n1; {FAULTS[fault]}; exec "$@"'
+    done = router.machines.run("n1", "unshare", "--mount", "sh", "-ec", script, "-", *apply_command(router))
+    assert done.stderr.startswith("cloudvip: "), done.stderr
+
+
+def start_without_the_agent(router, fault=":"):
+    """Run the commands of cloudvip-router.service that come before the agent, which may never get to do anything."""
+    unit = (ROOT / "templates/router/cloudvip-router.service.j2").read_text()
+    unit = unit.replace("\\\n", " ").replace("/run/cloudvip", f"{router.machines.directory}/n1/run")
+    for command in re.findall(r"(?m)^ExecStartPre=[-+]*(.+)", unit):
+        router.machines.run("n1", "unshare", "--mount", "sh", "-ec", f"{fault}; {command}")
+
+
+@pytest.mark.parametrize("fault", FAULTS)
+def test_a_failed_apply_closes_a_router_without_a_table_and_the_next_one_opens_it(router, fault):
+    router.configure(snat=True)
+
+    apply_despite(router, fault)
+
     assert router.source_seen("n3", "10.1.0.9") == ""
+    router.configure(snat=True)
+    router.run()
+    assert router.source_seen("n3", "10.1.0.9") == POD_VIP
+
+
+def test_neither_a_failed_apply_nor_a_restart_of_the_service_closes_a_router_whose_table_is_in_place(router):
+    router.configure()
+    router.run()
+    # Any change of the ruleset makes the agent ask nft again.
+    router.sh("nft add table ip own")
+
+    for fault in FAULTS:
+        router.configure(snat=True)
+        apply_despite(router, fault)
+        start_without_the_agent(router)
+
+        assert router.source_seen("n3", "172.16.1.1") == "10.0.0.3", fault
+
+
+@pytest.mark.parametrize(
+    ("snat", "fault"),
+    [(True, ":"), (False, ":"), (True, 'mount --bind /bin/false "$(command -v ip)"')],
+    ids=["with SNAT", "with routes alone", "without XFRM"],
+)
+def test_after_a_boot_a_router_is_closed_until_the_agent_has_loaded_its_table(router, snat, fault):
+    router.configure(snat=snat)
+
+    start_without_the_agent(router, fault)
+
+    assert router.source_seen("n3", "10.1.0.9") == ""
+    router.run()
+    assert router.source_seen("n3", "10.1.0.9") == (POD_VIP if snat else "10.0.0.3")
+
+
+def test_a_stored_name_that_is_not_utf_8_stops_neither_the_router_nor_its_reports(router):
+    customer = {**CUSTOMERS[0], "name": "M\udcfcller", "outbound": []}
+    router.configure(snat=True, networks=[customer], more={"log_drops": True})
+
+    router.run()
+    router.machines.cloudvip("n1", "metrics", "--textfile", str(router.machines.directory))
+
+    assert router.source_seen("n3", "172.16.1.1") == POD_VIP
+    assert 'network="M?ller"' in (router.machines.directory / "cloudvip.prom").read_text()
+
+
+def test_a_runs_trial_checks_the_table_that_router_apply_loads(router, tmp_path):
+    router.configure(snat=True, isolated=True, networks=[{**CUSTOMERS[0], "outbound": []}], more={"log_drops": True})
+    recorder = f'case "$*" in *--file*) tee -a {tmp_path}/script | $nft "$@";; *) $nft "$@";; esac'
+    with_nft = stand_in_for_nft(tmp_path, recorder)
+
+    assert router.machines.run("n1", *with_nft, sys.executable, "-c", TRIAL, f"{tmp_path}/n1").stdout == "[]\n"
+    assert router.sh("nft list ruleset; ip xfrm policy") == ""
+    checked = (tmp_path / "script").read_text()
+    router.machines.run("n1", *with_nft, *apply_command(router))
+
+    assert " log prefix " in checked
+    assert (tmp_path / "script").read_text() == 2 * checked
 
 
 def test_a_node_forwards_nothing_after_a_teardown_until_it_is_a_router_again(router):

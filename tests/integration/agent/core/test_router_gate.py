@@ -4,7 +4,6 @@
 import contextlib
 import json
 import re
-import shutil
 import subprocess
 import sys
 
@@ -12,7 +11,7 @@ import pytest
 from cloudvip.base.state import State
 
 from tests.integration.agent.core.test_router import POD_VIP, Router
-from tests.integration.agent.core.test_router_closed import seen, soon
+from tests.integration.agent.core.test_router_closed import apply_command, seen, soon, stand_in_for_nft
 from tests.integration.agent.network import PROGRAM, network
 
 MOVE_LOCAL_TABLE = "ip rule add priority 32765 lookup local; ip rule delete priority 0"
@@ -50,12 +49,7 @@ def service(router):
 
 def apply_with_nft(router, directory, script):
     """Apply the configuration with a shell script in the place of nft. The script has the real program as $nft."""
-    fake = directory / "nft"
-    fake.write_text(f"#!/bin/sh -e\nnft={shutil.copy('/usr/sbin/nft', directory / 'real')}\n{script}")
-    fake.chmod(0o755)
-    command = [sys.executable, "-c", PROGRAM, str(router.machines.directory / "n1"), "cloudvip", "router", "apply"]
-    mount = f'mount --bind {fake} /usr/sbin/nft; exec "$@"'
-    done = router.machines.run("n1", "unshare", "--mount", "sh", "-ec", mount, "-", *command)
+    done = router.machines.run("n1", *stand_in_for_nft(directory, script), *apply_command(router))
     assert done.returncode == 0, done.stderr
 
 
