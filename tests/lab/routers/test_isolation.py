@@ -7,13 +7,16 @@ import pytest
 
 from tests.lab.routers.story import ALLOWED_PATHS, BOTH, KEEPALIVED, PACEMAKER, leftovers, reachable
 from tests.lab.support.lab import wait_until
-from tests.lab.support.leaks import counting_leaks
+from tests.lab.support.leaks import Leaks, counting_leaks
 from tests.lab.support.recipe import on, soak
 from tests.lab.support.stopping import holder_stops_first
 from tests.lab.support.traffic import ask, held_connections
 
 INSTALL = "DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends"
 LOAD_SAVED = "(echo flush ruleset; nft list ruleset) > /tmp/saved.nft; nft flush ruleset; nft --file /tmp/saved.nft"
+# No process can load the router's table, whereas the agent still configures the interfaces.
+BREAK_THE_AGENT = """sed -i '/^import sys$/a sys.modules["cloudvip.core.router.kernel"] = None' /usr/sbin/cloudvip"""
+MEND_THE_AGENT = "sed -i '/^sys.modules/d' /usr/sbin/cloudvip"
 # How each firewall is set up so that it forwards nothing. The saved cluster has firewalld.
 SETUP = {
     "nftables": "sed -i '/hook forward/s/;$/; policy drop;/' /etc/nftables.conf; systemctl enable --now nftables",
@@ -56,6 +59,30 @@ def test_the_holder_restores_deleted_nftables_rules_and_forwards_nothing_if_its_
     assert "the table inet cloudvip of nftables" in output
     assert "customer3 has no route 172.16.3.0/24" in output
     assert reachable() == ALLOWED_PATHS
+
+
+@on(KEEPALIVED)
+def test_a_router_that_boots_without_its_table_forwards_nothing_and_opens_once_the_agent_works(cluster):
+    def received():
+        return int(cluster.sh(holder, "cat /sys/class/net/ens5/statistics/rx_packets"))
+
+    holder = cluster.holder
+    cluster.spoil()
+    # Nobody takes over, so the cloud goes on delivering to this node.
+    for node in cluster.standbys:
+        cluster.sh(node, "systemctl stop keepalived")
+    with cluster.damaged(holder, BREAK_THE_AGENT, MEND_THE_AGENT):
+        cluster.reboot(holder)
+        # A routing daemon would add such a route without the agent.
+        wait_until("pod1", lambda: cluster.succeeds(holder, "ip route add 172.16.2.0/24 via 10.0.0.1"))
+        with counting_leaks() as leaks:
+            before = received()
+            wait_until("customer1's packets at the router", lambda: received() > before + 500)
+        assert leaks == Leaks()
+
+    wait_until("the repair", lambda: reachable() == ALLOWED_PATHS)
+    for node in cluster.nodes:
+        cluster.sh(node, "systemctl start keepalived")
 
 
 @on(KEEPALIVED)
