@@ -16,7 +16,11 @@ from .values import format_value, one_of, parse_collection, quoted, text
 NAME = re.compile(r"[a-z][a-z0-9-]{0,31}")
 NAME_EXPECTED = "a lower-case letter, then up to 31 lower-case letters, digits or '-'"
 PLACEHOLDER = re.compile(r"(?<![a-z])(change|replace)[_-]?me(?![a-z])|^<[^<>]+>$", re.IGNORECASE)
-_MAY_HAVE_PLACEHOLDER = re.compile(r"(?:ge|ce)[_-]?me|<", re.IGNORECASE)
+# Ansible reads a byte that is not UTF-8 as one of these surrogates. JSON also has them as the second of a pair.
+_UNDECODED_BYTE = re.compile(r"(?<![\ud800-\udbff])[\udc80-\udcff]")
+_UTF_8 = "a text in UTF-8. Convert the file that it comes from, such as with `iconv -f latin1 -t utf-8`"
+# Matches the `repr` of any value in which `check_texts` could find a problem.
+_MAY_HAVE_BAD_TEXT = re.compile(r"(?:ge|ce)[_-]?me|<|\\udc", re.IGNORECASE)
 
 # The maximum number of entries in each list of a cluster. See docs/inventory.md, 'Limits'.
 MAX_ENTRIES = {
@@ -57,6 +61,8 @@ class Problems:
 
     def add_message(self, message: str) -> None:
         """Add a free-form error message, unless it is already in the list."""
+        # A label may contain a name that is not UTF-8.
+        message = message.encode("utf-8", "backslashreplace").decode("utf-8")
         if message not in self.messages:
             self.messages.append(message)
 
@@ -154,14 +160,18 @@ def length_problems(variable: str, count: int) -> list[str]:
     return [f"{variable} has {count} entries: expected at most {limit}"] if count > limit else []
 
 
-def check_placeholders(values: object, problems: Problems, path: str = "") -> None:
-    """Add a problem for each placeholder of the example inventory, such as CHANGE_ME, at any depth of `values`."""
+def check_texts(values: object, problems: Problems, path: str = "") -> None:
+    """Add a problem for each text, at any depth of `values`, that is not UTF-8 or is a placeholder like CHANGE_ME."""
     if isinstance(values, Mapping):
         for key, value in values.items():
-            check_placeholders(value, problems, f"{path}.{masked_key(path, key)}" if path else str(key))
+            if _UNDECODED_BYTE.search(str(key)):
+                problems.add_message(f"{path} has the key {format_value(masked_key(path, key))}: expected {_UTF_8}")
+            check_texts(value, problems, f"{path}.{masked_key(path, key)}" if path else str(key))
     elif isinstance(values, (list, tuple)):
         for index, value in enumerate(values):
-            check_placeholders(value, problems, f"{path}[{index}]")
+            check_texts(value, problems, f"{path}[{index}]")
+    elif isinstance(values, str) and _UNDECODED_BYTE.search(values):
+        problems.add(path, values, _UTF_8)
     elif isinstance(values, str) and PLACEHOLDER.search(values):
         problems.add(path, values, "a value of your own in place of the example's placeholder")
 
@@ -192,7 +202,7 @@ def checked_entry(
 ) -> tuple[str, dict[str, Any]]:
     """Check an entry's keys, and return its label extended by its name, and its values that remain to be validated.
 
-    Unknown keys, null values and placeholders are left out.
+    Unknown keys, null values, placeholders and texts that are not UTF-8 are left out.
     """
     if label.endswith("]") and text(entry.get("name")):
         label = f"{label} ({masked_key(label, entry['name'])})"
@@ -201,11 +211,11 @@ def checked_entry(
         problems.add_message(f"{label}.{key} is empty: expected {_NEVER_EMPTY[key]}")
     given = {key: value for key, value in entry.items() if key in keys and value is not None}
     # Searching thousands of networks value by value is slow.
-    if not _MAY_HAVE_PLACEHOLDER.search(repr(given)):
+    if not _MAY_HAVE_BAD_TEXT.search(repr(given)):
         return label, given
     for key in list(given):
         known = len(problems.messages)
-        check_placeholders(given[key], problems, f"{label}.{key}")
+        check_texts(given[key], problems, f"{label}.{key}")
         # Report a placeholder only once, and not also as a bad address.
         if len(problems.messages) > known:
             del given[key]

@@ -9,7 +9,7 @@ import json
 from collections.abc import Mapping, Sequence
 from typing import Any, cast
 
-from .._base.problems import ModelError, Problems, check_placeholders
+from .._base.problems import ModelError, Problems, check_texts
 from .._base.settings import Settings
 from .._base.types import Model, ModelGroup, ModelVip
 from .._clouds import CLOUDS, cloud_named
@@ -48,7 +48,7 @@ def build(raw: object, settings: Settings) -> Model:
     :raises ModelError: listing every problem found
     """
     problems = Problems()
-    check_placeholders(settings.settings, problems)
+    check_texts(settings.settings, problems)
     check_names(raw, settings, problems)
     check_switches(settings, problems)
     settings = read_settings(settings, problems)
