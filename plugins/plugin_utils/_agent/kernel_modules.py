@@ -6,31 +6,35 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from .._base.types import ModelRouting
+from .._base.types import Model
 from .._model.networks import networks_of
 
 # Prints the kernel's release, then each module that is neither loaded nor loadable. It loads nothing. A container has
-# no /lib/modules to check, so there it reports no module. Since Linux 6.2, nft_objref is a part of nf_tables.
+# no /lib/modules to check, so there it reports no module. Some modules exist only in some releases of Linux, whose
+# modules.order then lists them: the others have that code in nf_tables, or in one module for all logs.
 _PROBE_SCRIPT = r"""
 PATH=$PATH:/usr/sbin:/sbin
 root=$1 release=$(uname -r); shift; echo "$release"
 test -d "$root/lib/modules/$release" && command -v modprobe >/dev/null || exit 0
 for module; do
   test -d "$root/sys/module/$module" && continue
-  test "$module" = nft_objref && ! grep -qs /nft_objref "$root/lib/modules/$release/modules.order" && continue
+  case $module in nf_tables_set | nft_counter | nft_objref | nf_log_*)
+    grep -qs "/$module[.]" "$root/lib/modules/$release/modules.order" || continue
+  esac
   steps=$(modprobe --show-depends "$module" 2>/dev/null) && ! echo "$steps" | grep -Eq '^install \S*(true|false) *$' ||
     echo "$module"
 done
 """
 
 
-def needed(routing: ModelRouting) -> list[str]:
+def needed(model: Model) -> list[str]:
     """Return the kernel modules that the router needs: for nftables, its xfrm policies and conntrackd.
 
-    The agent's `core/router/rules.py` and `gate.py` have the rules.
+    The agent's `core/router` has the rules. `test_router_modules.py` compares their expressions with this list.
     """
+    routing = model["routing"]
     subnets = routing.get("subnets", ())
-    modules = ["nf_tables"]
+    modules = ["nf_tables", "nf_tables_set", "nft_counter"]
     if any(subnet["networks"] for subnet in subnets):
         modules += ["nft_objref"]
     has_customers = any({"mapped_to", "inbound", "outbound"} & {*network} for _vip, network in networks_of(subnets))
@@ -44,6 +48,8 @@ def needed(routing: ModelRouting) -> list[str]:
         modules += ["nft_ct"]
     if routing.get("synced_group"):
         modules += ["nft_ct", "nf_conntrack_netlink"]
+    if model.get("log_drops"):
+        modules += ["nft_limit", "nft_objref", "nft_log", "nf_log_syslog", "nf_log_ipv4", "nf_log_ipv6"]
     return list(dict.fromkeys(modules))
 
 

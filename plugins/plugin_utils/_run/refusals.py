@@ -74,7 +74,7 @@ def _has_networks_of(task: Action, model: Model) -> bool:
 def _kernel(task: Action, model: Model) -> None:
     """Refuse a router whose kernel lacks modules that its rules need."""
     if "routing" in model:
-        answer = task.command(kernel_modules.command(kernel_modules.needed(model["routing"])))
+        answer = task.command(kernel_modules.command(kernel_modules.needed(model)))
         if problem := kernel_modules.problem(task.node, answer["stdout"]):
             raise RefusalError(problem)
 

@@ -12,7 +12,7 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._run.refusals import _
 
 UEK = "5.15.0-300.163.18.el9uek.aarch64"
 MODPROBE = """case $2 in
-nft_nat | nft_objref) exit 1 ;;
+nft_nat | nft_objref | nf_log_*) exit 1 ;;
 nf_conntrack_netlink) echo 'install /bin/false ' ;;
 nft_ct) echo 'install /sbin/modprobe --ignore-install nf_conntrack'; echo 'insmod nft_ct.ko' ;;
 *) echo "builtin $2" ;;
@@ -21,7 +21,7 @@ esac"""
 
 @pytest.fixture
 def ask(tmp_path, monkeypatch):
-    """Runs the preflight on a node that lacks nft_nat and nft_objref, and has disabled nf_conntrack_netlink."""
+    """Runs the preflight on a node that lacks nft_nat, nft_objref and loggers, and disables nf_conntrack_netlink."""
     (tmp_path / "lib/modules" / UEK).mkdir(parents=True)
     for name, script in (("uname", f"echo {UEK}"), ("modprobe", MODPROBE)):
         (tmp_path / name).write_text(f"#!/bin/sh\n{script}\n")
@@ -32,12 +32,12 @@ def ask(tmp_path, monkeypatch):
         environment = {"PATH": f"{tmp_path}:/usr/bin:/bin"}
         return {"stdout": subprocess.run(argv, env=environment, capture_output=True, text=True, check=True).stdout}
 
-    def preflight(snat=False, synced_group="", networks=""):
+    def preflight(snat=False, synced_group="", networks="", log_drops=False):
         routing = {
             "subnets": [{"vip": "10.0.0.50", "snat": snat, "isolated": True, "networks": networks}],
             "synced_group": synced_group,
         }
-        _kernel(SimpleNamespace(node="vr1", command=command), {"routing": routing})
+        _kernel(SimpleNamespace(node="vr1", command=command), {"routing": routing, "log_drops": log_drops})
 
     return preflight
 
@@ -76,3 +76,12 @@ def test_networks_need_nft_objref_only_where_the_kernel_has_it_as_a_module(ask, 
     ask()
     with pytest.raises(RefusalError, match="vr1 cannot load nft_objref"):
         ask(networks=networks)
+
+
+@pytest.mark.parametrize("loggers", [["nf_log_syslog"], ["nf_log_ipv4", "nf_log_ipv6"]])
+def test_the_drop_log_needs_the_loggers_of_the_nodes_release_of_linux(ask, tmp_path, loggers):
+    (tmp_path / "lib/modules" / UEK / "modules.order").write_text("".join(f"kernel/net/{n}.ko\n" for n in loggers))
+
+    ask()
+    with pytest.raises(RefusalError, match=f"vr1 cannot load {', '.join(loggers)}, which"):
+        ask(log_drops=True)

@@ -70,7 +70,7 @@ def test_a_node_gets_the_mapping_and_one_rule_for_each_port_and_peer():
         "outbound": [{"protocol": "udp", "ports": "514-515", "peer": f"172.20.136.{n}/32"} for n in (20, 21)],
     }
     assert routed_networks(model(vips(FILTERED))) == [REAL, MAPPED]
-    assert {"xfrm_user", "nft_ct", "nft_fib_inet"} <= set(kernel_modules.needed(model(vips(FILTERED))["routing"]))
+    assert {"xfrm_user", "nft_ct", "nft_fib_inet"} <= set(kernel_modules.needed(model(vips(FILTERED))))
 
 
 def test_an_empty_list_lets_nothing_pass_and_all_is_the_same_as_no_filter():
