@@ -67,8 +67,12 @@ def _parsed(text: str) -> Model:
 
 def own_generation(fact: Mapping[str, Any]) -> int:
     """Return the generation of a node's own configuration, which is the first in the list of its section `site`."""
+    return int(_generation(fact).get("number", 0))
+
+
+def _generation(fact: Mapping[str, Any]) -> Mapping[str, Any]:
     generations = (fact.get("site") or {}).get("generations")
-    return int(generations[0]["number"]) if generations else 0
+    return generations[0] if generations else {}
 
 
 def newest(cluster: str, facts: Iterable[Mapping[str, Any] | None]) -> list[Mapping[str, Any]]:
@@ -82,4 +86,19 @@ def newest(cluster: str, facts: Iterable[Mapping[str, Any] | None]) -> list[Mapp
 
     configured = [fact for fact in facts if fact and fact.get("applied_model")]
     best = max(map(rank, configured), default=None)
-    return list({fact["applied_model"]: fact for fact in configured if rank(fact) == best}.values())
+    return with_distinct_models(fact for fact in configured if rank(fact) == best)
+
+
+def with_distinct_models(facts: Iterable[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
+    """Return one of the nodes' facts for each model that they have applied.
+
+    A node without a usable model.json shows only a part of its model. A peer of the same generation has the whole.
+    """
+    configured = [fact for fact in facts if fact.get("applied_model")]
+    known_in_full = [_generation(fact) for fact in configured if _is_whole(fact)]
+    telling = [fact for fact in configured if _is_whole(fact) or _generation(fact) not in known_in_full]
+    return list({fact["applied_model"]: fact for fact in telling}.values())
+
+
+def _is_whole(fact: Mapping[str, Any]) -> bool:
+    return "unknown" not in _parsed(str(fact["applied_model"]))

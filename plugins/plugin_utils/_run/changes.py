@@ -13,7 +13,7 @@ from .._base.types import Model
 from .._clouds import cloud_of
 from .._engines import engine_of
 from .._model.absence import is_same_machine
-from .._model.applied import applied_model
+from .._model.applied import applied_model, with_distinct_models
 from .difference import Change, difference
 from .entries import Kind
 from .wording import line_of
@@ -73,9 +73,8 @@ def _needs_site(change: Change) -> bool:
 
 def _differences(model: Model, nodes: Iterable[Data]) -> Iterator[Change]:
     """Yield the changes from each node's applied model. A node that has missed a run has another one."""
-    for facts in {facts.get("applied_model"): facts for facts in nodes}.values():
-        if applied := applied_model(facts):
-            yield from difference(applied, model)
+    for facts in with_distinct_models(nodes):
+        yield from difference(applied_model(facts), model)
 
 
 def _update_lines(model: Model, built: Collection[Data], program: str) -> Iterator[str]:

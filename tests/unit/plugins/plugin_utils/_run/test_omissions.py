@@ -174,6 +174,20 @@ def test_an_omission_is_refused_until_it_is_written_or_confirmed(nodes, running,
     assert nodes.changes(lacking) == []
 
 
+@pytest.mark.parametrize("node", NODES)
+def test_an_empty_model_json_on_one_node_changes_neither_a_refusal_nor_the_list_of_changes(nodes, node):
+    nodes.apply(inventory(SHOP, MAIL | {"routes": ROUTES}, services=[DISK], **FENCED))
+    lacking = inventory(**FENCED)
+    refusal = nodes.refusal(lacking)
+    listed = nodes.changes(lacking, **consent_in(refusal))
+
+    (nodes.directory / node / "model.json").write_text("")
+    nodes.read(node)
+
+    assert nodes.refusal(lacking) == refusal
+    assert nodes.changes(lacking, **consent_in(refusal)) == listed
+
+
 @pytest.mark.parametrize(
     ("inner", "outer"),
     [
