@@ -1,5 +1,5 @@
 ---
-requires_ansible: ">=2.16.0"
+requires_ansible: ">=2.16.0,<2.23"
 # `module_defaults` of group/cloudvip.ha.oci say once how all of them reach the cloud.
 action_groups:
   aws:

@@ -10,17 +10,13 @@ from typing import Any
 from ansible import context
 from ansible.errors import AnsibleFilterError
 from ansible.utils.collection_loader import AnsibleCollectionConfig
-from ansible.utils.collection_loader._collection_finder import (
-    _get_collection_name_from_path,
-    _get_collection_playbook_path,
-)
 
 from ..plugin_utils._agent.bindings import vip_interfaces
 from ..plugin_utils._agent.config import notify_hooks, vip_revisions
 from ..plugin_utils._base.problems import RefusalError
 from ..plugin_utils._clouds import cloud_name, cloud_named
 from ..plugin_utils._inventory import clusters, files
-from ..plugin_utils._inventory.command_line import foreign_playbooks, start_problem, tags_problem
+from ..plugin_utils._inventory.command_line import collection_of, foreign_playbooks, start_problem, tags_problem
 from ..plugin_utils._model.devices import fence_devices
 from ..plugin_utils._operations.removal import without_vips
 from ..plugin_utils._reports.nodes import doctor_report
@@ -57,16 +53,9 @@ def cluster_hosts(
 def restore_default_collection(file: str) -> str:
     """Return `file`, and undo that the import of our playbook has made cloudvip.ha Ansible's default collection."""
     if AnsibleCollectionConfig.default_collection == "cloudvip.ha":
-        collections = map(_collection_of, foreign_playbooks(context.CLIARGS.get("args", ())))
+        collections = map(collection_of, foreign_playbooks(context.CLIARGS.get("args", ())))
         AnsibleCollectionConfig.default_collection = next(collections, None)
     return file
-
-
-def _collection_of(playbook: str) -> str | None:
-    """Return the collection of a playbook on the command line, in the way that ansible-playbook finds it."""
-    named = _get_collection_playbook_path(playbook)
-    collection: str | None = named[2] if named else _get_collection_name_from_path(playbook)
-    return collection
 
 
 def cloud_record(written: object) -> dict[str, Any]:

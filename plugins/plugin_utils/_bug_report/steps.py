@@ -208,7 +208,9 @@ def _controller(task: Action) -> dict[str, str]:
         "Python": platform.python_version(),
         "system": platform.platform(),
     }
-    for library in re.findall(r"(?m)^\w+", (_COLLECTION / "requirements.txt").read_text(encoding="utf-8")):
+    for library in re.findall(
+        r"(?m)^(?!ansible-core)\w+", (_COLLECTION / "requirements.txt").read_text(encoding="utf-8")
+    ):
         try:
             found[library] = importlib.metadata.version(library)
         except importlib.metadata.PackageNotFoundError:

@@ -4,9 +4,11 @@
 
 from __future__ import annotations
 
+import os
 import re
 from collections.abc import Iterator, Sequence
 from fnmatch import fnmatch
+from importlib import import_module
 from pathlib import Path
 
 from .._base.paths import COLLECTION, ROLES
@@ -24,6 +26,28 @@ def foreign_playbooks(playbooks: Sequence[str]) -> list[str]:
         and (path := Path(each).resolve()) != _CLONE_SITE
         and path.parent != COLLECTION / "playbooks"
     ]
+
+
+def collection_of(playbook: str) -> str | None:
+    """Return the installed collection that has a playbook of the command line, which is given by path or by name."""
+    path = Path(os.path.abspath(playbook))
+    if not path.exists():
+        # ansible-playbook has found the playbook, so this is NAMESPACE.COLLECTION.PLAYBOOK.
+        return ".".join(playbook.split(".")[:2])
+    for directory in path.parents:
+        if directory.parent.parent.name == "ansible_collections":
+            name = f"{directory.parent.name}.{directory.name}"
+            return name if _directory_of(name) == directory else None
+    return None
+
+
+def _directory_of(collection: str) -> Path | None:
+    """Return the directory from which Ansible loads a collection; None if it is not installed."""
+    try:
+        package = import_module(f"ansible_collections.{collection}")
+    except ImportError:
+        return None
+    return Path(os.path.abspath(str(package.__file__))).parent
 
 
 def tags_problem(playbooks: Sequence[str], tags: Sequence[str]) -> str:

@@ -3,7 +3,10 @@
 
 from __future__ import annotations
 
+import os
 import re
+import subprocess
+import sys
 from pathlib import Path
 from typing import Any
 
@@ -73,6 +76,20 @@ def test_a_role_of_the_users_is_not_replaced_by_ours_of_the_same_name(tmp_path: 
     played = play(tmp_path, plays, inventory(tmp_path), "--skip-tags", "cluster", "--limit", "a", **stand_ins(tmp_path))
 
     assert (played.returncode, played.output.count("TASK [firewall : The user's]")) == (0, 3), played.output
+
+
+@pytest.mark.parametrize("is_named", [True, False], ids=["by name", "by path"])
+def test_a_playbook_in_the_users_collection_keeps_its_own_roles(tmp_path: Path, is_named: bool) -> None:
+    collection = tmp_path / "collections/ansible_collections/acme/shop"
+    write(collection / "roles/firewall/tasks/main.yml", [{"name": "The user's", "debug": {}}])
+    write(collection / "playbooks/all.yml", [SITE, own(roles=["firewall"])])
+    playbook = "acme.shop.all" if is_named else collection / "playbooks/all.yml"
+    paths = {"ANSIBLE_COLLECTIONS_PATH": f"{tmp_path}/collections:{ROOT}/collections"}
+    command = [sys.executable, "-m", "ansible", "playbook", playbook, "-i", inventory(tmp_path), "--list-tasks"]
+
+    listed = subprocess.run(command, env=os.environ | paths, capture_output=True, text=True, check=True).stdout
+
+    assert "firewall : The user's" in listed
 
 
 def test_the_playbooks_group_vars_set_nothing_that_a_user_may_set() -> None:
