@@ -1,5 +1,5 @@
 ---
-# Show which nodes run the VIPs and services, and list all problems. The exit status is 0 exactly when the last line begins with "All is well".
+# Show which nodes run the VIPs and services, and list all problems. The exit status is 0 exactly when there is none.
 - name: Check the cloud resources
   hosts: "{{ groups | cloudvip.ha.cluster_hosts(sources=ansible_inventory_sources) }}"
   strategy: ansible.builtin.linear

@@ -33,6 +33,7 @@ _HELP = {
     "cloudvip_defects": (
         "How many defects this node has, including VIPs that it cannot serve and services that could not start."
     ),
+    "cloudvip_untested": "How many things that a takeover needs are untested on this node, such as its firewall.",
     "cloudvip_out_of_date": "Whether this node has missed a change of the configuration.",
     "cloudvip_maintenance": "Whether this node is in maintenance.",
     "cloudvip_maintenance_since_timestamp_seconds": "When this node entered maintenance.",
@@ -133,6 +134,7 @@ def _node(mover: Mover, config: Config) -> Iterator[Sample]:
     yield Sample("cloudvip_takeover_ready", bool(verdict.would_take_over) and not verdict.has_failed_before)
     defects = verdict.defects + [each for each in verdict.failures if each.kind in (BROKEN, UNSERVED, NOT_FORWARDING)]
     yield Sample("cloudvip_defects", len(defects))
+    yield Sample("cloudvip_untested", len(verdict.untested))
     yield Sample("cloudvip_out_of_date", bool(missed_change(mover, config)))
     yield Sample("cloudvip_maintenance", bool(period))
     if period:

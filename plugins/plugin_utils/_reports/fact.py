@@ -7,7 +7,7 @@ from __future__ import annotations
 from typing import TypedDict
 
 from .statuses import ClusterStatuses
-from .verdict import ClusterVerdict
+from .verdict import ClusterVerdict, untested_traffic
 
 
 class VipFact(TypedDict):
@@ -29,10 +29,12 @@ class StatusFact(TypedDict):
 
 
 def status_fact(verdict: ClusterVerdict) -> StatusFact:
-    """Return the fact for the nodes of a cluster. It is `well` exactly if status.yml passes."""
-    is_well = not verdict.fails(strict=True)
-    problems = [] if is_well else [problem.text for problem in verdict.problems] or [verdict.result]
-    return {"well": is_well, "problems": problems, "vips": _vips(verdict.cluster)}
+    """Return the fact for the nodes of a cluster. It is `well` exactly if status.yml says that all is well."""
+    if verdict.fails(strict=True):
+        problems = [problem.text for problem in verdict.problems] or [verdict.result]
+    else:
+        problems = list(filter(None, [untested_traffic([verdict.cluster])]))
+    return {"well": not problems, "problems": problems, "vips": _vips(verdict.cluster)}
 
 
 def unchecked_fact(reason: str) -> StatusFact:

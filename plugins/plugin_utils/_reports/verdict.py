@@ -18,6 +18,13 @@ from .statuses import ClusterStatuses, Status
 from .takeover import Occasion, is_withdrawn, objection_kinds
 
 ALL_IS_WELL = "All is well: each node would take over."
+# The traffic that a node tries in a copy of its network, by the subjects of its findings.
+_TRIED_TRAFFIC = {
+    "ports": "the VIPs' ports",
+    "forwarding": "the routed traffic",
+    "routed networks": "the routed traffic",
+    "firewall": "the traffic between the nodes",
+}
 _NOBODY = "nobody"
 _RESET = "if it lasts, run site.yml, which puts back the settings of the engine"
 _ASK_OWNER = "if it lasts, look for a constraint, a pending fencing or a stopped resource before it: pcs status --full"
@@ -495,8 +502,11 @@ def report(verdicts: Sequence[ClusterVerdict], strict: bool, unfinished: Sequenc
     if not unfinished and not any(verdict.problems or verdict.is_critical for verdict in verdicts):
         return [*lines, *all_is_well(clusters)]
     passed = [verdict for verdict in verdicts if not verdict.fails(strict)]
-    if healthy := [verdict.cluster.name for verdict in passed if not verdict.problems]:
+    without_problems = [verdict.cluster for verdict in passed if not verdict.problems]
+    if healthy := [cluster.name for cluster in without_problems if not untested_traffic([cluster])]:
         lines.append(f"These clusters are well: {', '.join(healthy)}.")
+    if unknown := untested_traffic(without_problems):
+        lines.append(unknown)
     lines += [line for verdict in passed if verdict.problems for line in (*verdict.lines(), verdict.result)]
     return lines + [f"The run has failed for cluster '{name}'." for name in unfinished]
 
@@ -515,8 +525,22 @@ def all_is_well(clusters: Sequence[ClusterStatuses]) -> list[str]:
     lines += [
         f"untested: {each.text}: {each.remedy}" for cluster in clusters for each in reachability.untested(cluster)
     ]
+    if unknown := untested_traffic(clusters):
+        return [*lines, unknown]
     caveats += ["not everything is tested"] if lines or any(cluster.unexamined for cluster in clusters) else []
     return [*lines, f"All is well, but {'; '.join(caveats)}." if caveats else ALL_IS_WELL]
+
+
+def untested_traffic(clusters: Sequence[ClusterStatuses]) -> str:
+    """Return the sentence that names the declared traffic which some nodes have not tested, or ""."""
+    nodes: dict[str, dict[str, None]] = {}
+    for cluster in clusters:
+        for node, status in cluster.statuses.items():
+            for finding in status.get("untested", ()):
+                if traffic := _TRIED_TRAFFIC.get(finding["subject"]):
+                    nodes.setdefault(traffic, {})[node] = None
+    parts = "; ".join(f"{traffic} on {' and '.join(names)}" for traffic, names in nodes.items())
+    return f"Nothing has failed, but the firewall is not fully tested for {parts}." if nodes else ""
 
 
 def _versions(clusters: Sequence[ClusterStatuses]) -> list[str]:

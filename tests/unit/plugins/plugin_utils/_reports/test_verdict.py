@@ -9,6 +9,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils import _migrations
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.fact import status_fact
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.verdict import (
     ALL_IS_WELL,
     ClusterStatuses,
@@ -290,6 +291,20 @@ def test_a_service_never_started_on_a_standby_is_reported_as_untested_without_fa
         "All is well, but not everything is tested.",
     ]
     assert not verdict.fails(strict=True)
+
+
+def test_all_is_well_only_if_the_nodes_have_tried_all_declared_traffic():
+    def untried(*subjects):
+        return {"untested": [{"subject": each, "text": "no copy", "remedy": "try it"} for each in subjects]}
+
+    verdict = judge(cluster(HOLDER, node(**untried("ports")), node(**untried("ports", "routed networks"))))
+
+    what = "the VIPs' ports on n2 and n3; the routed traffic on n3"
+    last = f"Nothing has failed, but the firewall is not fully tested for {what}."
+    assert report([verdict], True)[-1] == last
+    assert "are well" not in "".join(report([verdict], True, unfinished=["other"]))
+    assert not verdict.fails(strict=True)
+    assert (status_fact(verdict)["well"], status_fact(verdict)["problems"]) == (False, [last])
 
 
 WEB = {"address": "192.0.2.50", "port": 443, "program": "haproxy", "unit": "web"}
