@@ -7,6 +7,8 @@ bring. A group moves only for a gain:
 - While the holder serves nothing, a move costs nothing. Only a fresh fact rules a peer out.
 - While the holder serves a part, that part is at stake. A peer is ruled out if it is known to serve less of it. Any
   other peer that may serve more gets a try.
+- A firewall moves a group only by a total loss: it closes all ports of a VIP, or forwards nothing through an interface.
+  One closed port only rules a peer out, and ranks the peers. An untried firewall is never the better one.
 """
 
 from typing import AbstractSet, Dict, Iterable, List, Mapping, NamedTuple, Optional, Set, Tuple
@@ -16,9 +18,9 @@ from cloudvip.base.fitness import (
     BARRED,
     CHECKED,
     CHECKING,
+    CLOSES_PORTS,
     MAY_BE_OFF,
     NO_API,
-    NO_FORWARDING,
     NO_LINK,
     NO_TARGET,
     NOT_CONFIGURED,
@@ -28,6 +30,7 @@ from cloudvip.base.fitness import (
     SILENT,
     STALE,
     UNABLE,
+    UNTRIED,
     Fitness,
     Loss,
     losses_of,
@@ -107,8 +110,12 @@ def compare(situation: Situation) -> Comparison:
 
 def shortfall(node: Fitness, other: Fitness) -> Set[Loss]:
     """Return by what `node` falls short of `other`: the losses that the clients would not have with `other`."""
-    down = other.down
-    return {loss for loss in node.defects if loss.address not in down and loss not in other.losses}
+    return {loss for loss in node.defects if not other.suffers(loss)}
+
+
+def _gain(node: Fitness, other: Fitness) -> Set[Loss]:
+    """Return the shortfall of `node`, without what an untried firewall of `other` may close too."""
+    return {loss for loss in shortfall(node, other) if not (loss.is_by_firewall and other.has(UNTRIED))}
 
 
 def loses_service(peer: Fitness, holder: Fitness) -> bool:
@@ -119,7 +126,7 @@ def loses_service(peer: Fitness, holder: Fitness) -> bool:
 def serves_more(candidate: Fitness, rival: Fitness) -> bool:
     """Return whether `candidate` could take over, and would serve all that `rival` does, and more."""
     serves_less = bool(shortfall(candidate, rival)) or loses_service(candidate, rival)
-    return bool(shortfall(rival, candidate)) and not serves_less and not candidate.has(*UNABLE)
+    return bool(_gain(rival, candidate)) and not serves_less and not candidate.has(*UNABLE)
 
 
 def _with_missed_vips(peer: Fitness, holder: Fitness) -> Fitness:
@@ -169,8 +176,8 @@ def _while_nothing_is_served(situation: Situation, peer: Fitness) -> Optional[Pe
 
 def _while_a_part_is_served(situation: Situation, peer: Fitness) -> Optional[PeerObjection]:
     holder = situation.holder
-    if not (shortfall(holder, peer) or _is_newer(peer, holder)):
-        return PeerObjection("would serve no more")
+    if not (_gain(holder, peer) & holder.grave_defects or _is_newer(peer, holder) or _is_return(situation, peer)):
+        return _without_gain(holder, peer)
     if peer.has(BARRED):
         return _would_not_take_over(peer)
     if peer.has(OLDER):
@@ -184,6 +191,14 @@ def _while_a_part_is_served(situation: Situation, peer: Fitness) -> Optional[Pee
     if _is_voluntary(situation, peer) and (peer.has(*NO_TARGET) or peer.check == SILENT):
         return _would_not_take_over(peer)
     return _without_api(holder, peer)
+
+
+def _without_gain(holder: Fitness, peer: Fitness) -> PeerObjection:
+    if shortfall(holder, peer) & holder.grave_defects:
+        return PeerObjection(f"has not shown that it would serve more: {peer.reason}")
+    if _gain(holder, peer):
+        return PeerObjection("would only serve single ports or networks more, which is no reason for a move")
+    return PeerObjection("would serve no more")
 
 
 def _without_api(holder: Fitness, peer: Fitness) -> Optional[PeerObjection]:
@@ -211,7 +226,7 @@ def _is_return(situation: Situation, peer: Fitness) -> bool:
 
     A peer whose defect has ended meanwhile may serve more than they had, so the usual limits apply to it.
     """
-    return peer.has_just_left and bool(peer.defects) and bool(shortfall(situation.holder, peer))
+    return peer.has_just_left and bool(peer.defects) and bool(_gain(situation.holder, peer))
 
 
 def _is_voluntary(situation: Situation, peer: Fitness) -> bool:
@@ -224,11 +239,13 @@ def _is_voluntary(situation: Situation, peer: Fitness) -> bool:
 def _rank(holder: Fitness, peer: Fitness) -> Tuple[int, ...]:
     """Return a key that sorts the best peer first. The one that has waited longest for its turn precedes all others."""
     may_serve_nothing = loses_service(peer, holder) or peer.has(NO_API)
-    return peer.last_turn, may_serve_nothing, peer.has(OLDER), len(peer.down), len(peer.losses), len(peer.flaws)
+    # An untried firewall may close any ports, but cannot be worse than one that is known to close everything.
+    losses = len(peer.down), len(peer.grave_defects), peer.has(UNTRIED), len(peer.losses)
+    return (peer.last_turn, may_serve_nothing, peer.has(OLDER), *losses, len(peer.flaws))
 
 
 def _describe_gain(situation: Situation, peer: Fitness) -> str:
-    gain = shortfall(situation.holder, peer)
+    gain = _gain(situation.holder, peer)
     if situation.serves_nothing:
         return "gets a turn, because this node serves none of the VIPs"
     if _is_return(situation, peer):
@@ -238,9 +255,17 @@ def _describe_gain(situation: Situation, peer: Fitness) -> str:
 
 def _describe(losses: AbstractSet[Loss]) -> str:
     down = {loss.address for loss in losses if loss.is_total}
-    routed = {loss.address for loss in losses if loss.cause == NO_FORWARDING} - down
-    with_port = {loss.address for loss in losses if not loss.is_total and loss.cause != NO_FORWARDING} - down
-    parts = (("", down), ("the networks behind ", routed), ("a port of ", with_port))
+    routed = {loss.address for loss in losses if loss.is_routed and not loss.is_narrow} - down
+    with_flow = {loss.address for loss in losses if loss.is_routed} - routed - down
+    closed = {loss.address for loss in losses if loss.cause == CLOSES_PORTS} - down
+    with_port = {loss.address for loss in losses if not loss.is_routed} - closed - down
+    parts = (
+        ("", down),
+        ("the networks behind ", routed),
+        ("some traffic of a network behind ", with_flow),
+        ("the ports of ", closed),
+        ("a port of ", with_port),
+    )
     return " and ".join(words + _listed(addresses) for words, addresses in parts if addresses)
 
 

@@ -4,6 +4,8 @@
 import enum
 from typing import NamedTuple, Tuple
 
+from cloudvip.base.fitness import Loss
+
 PLAYBOOK = "run the playbook again"
 # Finding.kind of a warning that a configured object is missing in the cloud. All nodes are equally affected, so it
 # blocks no takeover, but the node is not reported as healthy.
@@ -35,6 +37,7 @@ class Finding(NamedTuple):
     permissions: the node lacks at least one of these.
     kind: a category, such as MISSING or DEFECT, for code that treats some findings specially.
     groups: the VIP groups that a failure affects; empty means all. vips: the addresses, if it affects only some VIPs.
+    losses: the traffic that the firewall drops.
     """
 
     level: Level
@@ -47,6 +50,7 @@ class Finding(NamedTuple):
     kind: str = ""
     groups: Tuple[str, ...] = ()
     vips: Tuple[str, ...] = ()
+    losses: Tuple[Loss, ...] = ()
 
 
 def without_subject(subject: str, error: Exception) -> str:

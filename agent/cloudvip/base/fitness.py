@@ -13,8 +13,18 @@ NOT_CONFIGURED = "configuration"
 # The cloud has deleted the VIP, or a run has just added it and it has never been served. It is no reason for a move.
 NO_NODE_SERVES = "all nodes"
 _DOWN = (NO_LINK, CLAIM_FAILED, NOT_CONFIGURED, NO_NODE_SERVES)
-# With this cause, only the routed clients are lost. Any other cause names a closed port, the same way on all nodes.
+# With these two, all routed clients are lost: by the kernel's or the cloud's settings, or by the firewall.
 NO_FORWARDING = "forwarding"
+DROPS_ROUTED = "drops routed"
+_UNROUTED = (NO_FORWARDING, DROPS_ROUTED)
+# The firewall closes all ports that the inventory opens at the VIP.
+CLOSES_PORTS = "closes ports"
+# The prefixes of the other causes. Each names one port of the VIP, or one flow of a routed network, that the firewall
+# closes. The name is the same on all nodes.
+PORT = "port"
+FLOW = "flow"
+# With more such losses than this, a fitness names only their VIPs, which take less room in a packet.
+_MOST_NARROW = 16
 
 # The flaws, which concern the whole group. Only BARRED, BANNED, SERVICE_FAILS, NO_API and OLDER keep a recovery from a
 # node. The others rank the standbys, or prevent a voluntary move.
@@ -25,6 +35,8 @@ UNFIT = "unfit"
 BARRED = "barred"
 # A probe gave no result.
 UNCERTAIN = "uncertain"
+# The node's firewall could not be tried, so it may close anything.
+UNTRIED = "untried"
 # The node has a Loss that another node might not have.
 DEGRADED = "degraded"
 # The node has missed a change that some peer has.
@@ -86,9 +98,36 @@ class Loss(NamedTuple):
         """True if the VIP is down for all of its clients."""
         return self.cause in _DOWN
 
+    @property
+    def is_narrow(self) -> bool:
+        """True for one closed port or flow. That raises the alarm, but is no reason for a holder to leave."""
+        return self.cause.startswith((PORT, FLOW))
+
+    @property
+    def is_flow(self) -> bool:
+        return self.cause.startswith(FLOW)
+
+    @property
+    def is_routed(self) -> bool:
+        """True if only the networks behind the VIP are concerned."""
+        return self.cause in _UNROUTED or self.is_flow
+
+    @property
+    def is_by_firewall(self) -> bool:
+        return self.is_narrow or self.cause in (DROPS_ROUTED, CLOSES_PORTS)
+
 
 def losses_of(addresses: Iterable[str], cause: str) -> FrozenSet[Loss]:
     return frozenset(Loss(address, cause) for address in addresses)
+
+
+def condensed(losses: AbstractSet[Loss]) -> FrozenSet[Loss]:
+    """Return the losses with one for all closed ports of a VIP, and one for its flows, if there are too many."""
+    narrow = {loss for loss in losses if loss.is_narrow}
+    if len(narrow) <= _MOST_NARROW:
+        return frozenset(losses)
+    summaries = (Loss(loss.address, FLOW if loss.is_flow else PORT) for loss in narrow)
+    return frozenset(losses - narrow).union(summaries)
 
 
 class Fitness(NamedTuple):
@@ -124,6 +163,23 @@ class Fitness(NamedTuple):
     def defects(self) -> Set[Loss]:
         """The losses that are defects of this node: another one might not have them."""
         return {loss for loss in self.losses if loss.cause != NO_NODE_SERVES}
+
+    @property
+    def grave_defects(self) -> Set[Loss]:
+        """The defects for which a holder leaves: a VIP is down, is closed to everybody, or forwards nothing."""
+        return {loss for loss in self.defects if not loss.is_narrow}
+
+    @property
+    def closed_flows(self) -> FrozenSet[Loss]:
+        """The losses that only doctor finds, because it tries each routed network."""
+        return frozenset(loss for loss in self.losses if loss.is_flow)
+
+    def suffers(self, loss: Loss) -> bool:
+        """Return whether the node has this loss, or a wider one that includes it."""
+        causes = {loss.cause, *_DOWN}
+        if not loss.is_total:
+            causes.update(_UNROUTED if loss.is_routed else [CLOSES_PORTS])
+        return not self.losses.isdisjoint(Loss(loss.address, cause) for cause in causes)
 
     def with_flaw(self, flaw: str, reason: str = "", temporary: bool = True) -> "Fitness":
         flaws = tuple(sorted({*self.flaws, flaw}))

@@ -17,6 +17,7 @@ from cloudvip.engines.peers import peers
 from cloudvip.engines.steering import MoveError, Steering
 from cloudvip.policy.decision import accepts
 from cloudvip.policy.examiner import ANSWER_TIMEOUT, new_token
+from cloudvip.policy.firewall_watch import try_firewall
 from cloudvip.policy.fitness import fitness_of, probe
 
 # Seconds to wait for a temporary objection to clear. A standby needs a few to sync the connections of a new holder.
@@ -98,6 +99,9 @@ class MoveTargets:
         """Return the fitness of those `nodes` that cannot take the group from `source`."""
         if not self._queried.issuperset(nodes):
             self._query(nodes)
+        # Only doctor tries the flows of single networks, and one that the source closes too is no objection.
+        if source not in self._queried and any(each.closed_flows for each in self._fitness(group).values()):
+            self._query([*nodes, source])
         fitness = self._fitness(group)
         found = {node: _SLOW if node in self._slow else fitness.get(node, _SILENT) for node in nodes}
         return {node: each for node, each in found.items() if not accepts(each, fitness.get(source, Fitness()))}
@@ -124,7 +128,9 @@ class MoveTargets:
                 if not awaited or waited >= self._seconds:
                     break
             exchange.request(token, ())
-        own = fitness_of(mover, config, self._engine, probe(mover, config))
+        is_queried = config.node in self._queried
+        tried = try_firewall(mover, config, afresh=is_queried, with_networks=is_queried)
+        own = fitness_of(mover, config, self._engine, probe(mover, config).plus(tried))
         self._health[config.node] = HealthMessage("", own, generation=generation_of(config))
 
 

@@ -9,7 +9,7 @@ from typing import Mapping, NamedTuple, Optional, Sequence
 
 from cloudvip.base.clock import duration
 from cloudvip.base.comparison import Comparison, Situation, compare, shortfall
-from cloudvip.base.fitness import BEHIND, NOT_READY, STALE, Fitness
+from cloudvip.base.fitness import BEHIND, NOT_READY, STALE, UNTRIED, Fitness
 from cloudvip.base.move_kinds import FAILBACK, GIVING_WAY, RECOVERY
 from cloudvip.core.budget import MAX_FAILBACKS, MAX_MOVES
 
@@ -122,7 +122,9 @@ def _fail_back(situation: Situation, limits: Limits) -> MoveDecision:
         return MoveDecision(FAILBACK, limits.pinned)
     if node not in situation.peers:
         return MoveDecision(FAILBACK, f"{node} does not report its health")
-    if set(situation.peers[node].flaws) - {BEHIND}:
+    # An untried firewall makes nothing worse if the holder's is untried too.
+    harmless = {BEHIND, UNTRIED} if situation.holder.has(UNTRIED) else {BEHIND}
+    if set(situation.peers[node].flaws) - harmless:
         return MoveDecision(FAILBACK, f"{node} is not ready: {situation.peers[node].reason}")
     if len(limits.moves) >= MAX_FAILBACKS:
         return MoveDecision(FAILBACK, _TOO_OFTEN, is_stuck=True)

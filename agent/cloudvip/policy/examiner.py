@@ -6,12 +6,14 @@ hide files from health checks and fence agents.
 """
 
 import os
-from typing import Collection, List, Set
+from typing import Any, Collection, List, Sequence, Set
 
 from cloudvip.base import process
 from cloudvip.base.clock import Deadline
+from cloudvip.base.fitness import Loss
 from cloudvip.core.checks import PROGRAM
 from cloudvip.core.mover import Mover
+from cloudvip.policy.fitness import Probe, of_firewall
 from cloudvip.report.doctor import doctor, local_verdict
 from cloudvip.report.verdict import NodeVerdict, VerdictReason
 
@@ -38,18 +40,26 @@ def new_token() -> str:
 def write_verdict(mover: Mover, run: str, is_local: bool) -> None:
     """Run doctor, and store its failures for the Examiner that has started `run`. Raises ConfigError and OSError."""
     verdict = local_verdict(mover, mover.config()) if is_local else NodeVerdict(doctor(mover))
-    mover.state.write(_FILE, {run: verdict.objections()})
+    closing = of_firewall([each for each in verdict.findings if any(loss.is_flow for loss in each.losses)])
+    flows = [closing.reasons, sorted(closing.partial_losses)]
+    mover.state.write(_FILE, {run: verdict.objections(), "closed_flows": flows})
+
+
+def _decoded(reasons: Sequence[Any]) -> List[VerdictReason]:
+    return [VerdictReason(*fields) for fields in reasons]
 
 
 class Examiner:
     """Starts one run of doctor at a time.
 
     verdict: its failures, while they count. has_verdict: a run has ended, and counts. answered: see HealthMessage.
+    closed_flows: the part of `verdict` that concerns the flows of single routed networks, which only doctor tries.
     """
 
     def __init__(self, mover: Mover) -> None:
         self._mover = mover
         self.verdict: List[VerdictReason] = []
+        self.closed_flows = Probe()
         self.has_verdict = False
         self.answered: List[str] = []
         # The tokens that wait for the next run, and those that the current run answers.
@@ -83,6 +93,7 @@ class Examiner:
             self._start()
         elif not (self.is_asked or awaits_group):
             self.verdict = []
+            self.closed_flows = Probe()
             self.has_verdict = False
         elif not self.has_verdict or self._pause.remaining() <= 0:
             self._renew(awaits_group)
@@ -106,9 +117,11 @@ class Examiner:
             self._finish([VerdictReason(f"it cannot examine itself: {error}")])
 
     def _collect(self) -> None:
-        stored = (self._mover.state.read(_FILE) or {}).get(self._run)
-        if stored is not None:
-            self._finish([VerdictReason(*fields) for fields in stored])
+        stored = self._mover.state.read(_FILE) or {}
+        if self._run in stored:
+            reasons, losses = stored["closed_flows"]
+            self.closed_flows = Probe(_decoded(reasons), frozenset(Loss(*fields) for fields in losses))
+            self._finish(_decoded(stored[self._run]))
         elif self._limit.remaining() <= 0:
             self._finish([VerdictReason(f"its self-test takes more than {_TIMEOUT} s", "see cloudvip doctor there")])
 

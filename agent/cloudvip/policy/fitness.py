@@ -6,6 +6,7 @@ from typing import Dict, FrozenSet, List, NamedTuple, Optional, Sequence
 
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config
+from cloudvip.base.findings import UNTESTED, Finding
 from cloudvip.base.fitness import (
     BARRED,
     BEHIND,
@@ -22,8 +23,10 @@ from cloudvip.base.fitness import (
     UNFIT,
     UNPROVEN,
     UNSYNCED,
+    UNTRIED,
     Fitness,
     Loss,
+    condensed,
     losses_of,
 )
 from cloudvip.base.model import Group
@@ -44,7 +47,7 @@ from cloudvip.report.doctor.services import failed_services
 from cloudvip.report.verdict import BROKEN, CHECK, NOT_FORWARDING, UNKNOWN, UNSERVED, NodeVerdict, VerdictReason
 
 # The flaw for each kind of failure. All other kinds make the node UNFIT.
-_FLAWS = {UNSERVED: DEGRADED, NOT_FORWARDING: DEGRADED, UNKNOWN: UNCERTAIN, OUT_OF_DATE: STALE}
+_FLAWS = {UNSERVED: DEGRADED, NOT_FORWARDING: DEGRADED, UNKNOWN: UNCERTAIN, OUT_OF_DATE: STALE, UNTESTED: UNTRIED}
 # The further flaws of some kinds: fresh facts, which a failover has to respect.
 _FACTS = {MAINTENANCE: BARRED, CHECK: BARRED, BROKEN: SERVICE_FAILS}
 # Maximum total length of the texts and remedies in a fitness, which has to fit into a packet.
@@ -53,12 +56,10 @@ _MAX_TEXT = 640
 _LAST_CHOICE_SECONDS = 600
 # The number of failures within an hour that keeps a node from preempting.
 _FAILURES_UNTIL_NO_PREEMPTION = 3
-# With more closed ports than this, a fitness names only their VIPs, which take less room in a packet.
-_MOST_PORTS = 16
 
 
 class Probe(NamedTuple):
-    """The failures of doctor's quick steps, and what they cost the VIPs' clients.
+    """The failures of some of doctor's steps, and what they cost the VIPs' clients.
 
     partial_losses: closed ports and lost routing. without_link: kept apart, because the links are read more often.
     """
@@ -66,6 +67,14 @@ class Probe(NamedTuple):
     reasons: Sequence[VerdictReason] = ()
     partial_losses: FrozenSet[Loss] = frozenset()
     without_link: FrozenSet[str] = frozenset()
+
+    @property
+    def failures(self) -> List[str]:
+        return [reason.text for reason in self.reasons if reason.kind != UNTESTED]
+
+    def plus(self, other: "Probe") -> "Probe":
+        losses = condensed(self.partial_losses | other.partial_losses)
+        return Probe([*self.reasons, *other.reasons], losses, self.without_link | other.without_link)
 
 
 def probe(mover: Mover, config: Config) -> Probe:
@@ -77,10 +86,19 @@ def probe(mover: Mover, config: Config) -> Probe:
     if not node.interfaces:
         return Probe(reasons[:1])
     lost = without_link(config, node.interfaces)
-    ports = frozenset(node.closed_ports)
-    if len(ports) > _MOST_PORTS:
-        ports = losses_of((loss.address for loss in ports), "ports")
-    return Probe(reasons, losses_of(node.unserved - lost, NO_FORWARDING) | ports, lost)
+    return Probe(reasons, losses_of(node.unserved - lost, NO_FORWARDING), lost)
+
+
+def of_firewall(findings: Sequence[Finding]) -> Probe:
+    """Return what the firewall drops according to these findings, and the groups for which it is not tried."""
+    dropping = [each for each in findings if each.losses]
+    untried = [
+        VerdictReason(each.text, temporary=True, kind=UNTESTED, groups=each.groups)
+        for each in findings
+        if each.kind == UNTESTED and each.groups
+    ]
+    losses = {loss for each in dropping for loss in each.losses}
+    return Probe([*NodeVerdict(dropping).objections(), *untried], condensed(losses))
 
 
 def without_link(config: Config, interfaces: Optional[Sequence[Interface]]) -> FrozenSet[str]:

@@ -15,6 +15,7 @@ from cloudvip.base.fitness import (
     UNCERTAIN,
     UNFIT,
     Fitness,
+    Loss,
     losses_of,
 )
 from cloudvip.base.generation import generation_of
@@ -32,6 +33,7 @@ from cloudvip.policy.decision import failback_reason
 from cloudvip.policy.deliveries import with_deliveries
 from cloudvip.policy.examiner import Examiner
 from cloudvip.policy.failed_claims import forget_needless_failures
+from cloudvip.policy.firewall_watch import FirewallWatch
 from cloudvip.policy.fitness import Probe, fitness_of, probe, with_losses, without_link
 from cloudvip.policy.last_choice import Election, is_last_choice
 from cloudvip.policy.outdated import GenerationCheck, addresses_of
@@ -73,7 +75,8 @@ class HealthLoop:
         self._engine = engine
         self._exchange = exchange
         self._message = HealthMessage(revision_of(config), {}, (), generation_of(config), addresses_of(config))
-        self._probed = Probe()
+        # The result of the quick probe, and the same with all that is known of the firewall.
+        self._probed = self._known = Probe()
         self._probed_at = -_PROBE_EVERY
         self._last_choice: Set[str] = set()
         self._preferring = [group for group, node in config.preferred_nodes.items() if node == config.node]
@@ -81,6 +84,7 @@ class HealthLoop:
         self._reported_failures: Set[str] = set()
         self._generation_check = GenerationCheck(mover, config, exchange)
         self._source_check_watch = SourceCheckWatch(mover, config)
+        self._firewall = FirewallWatch(mover, config, self._wake)
         self._takeover_check = TakeoverCheck(mover, config, engine, self._wake)
         self._examiner = Examiner(mover)
         self._placement = Placement(mover, config, engine, exchange)
@@ -108,17 +112,19 @@ class HealthLoop:
         has_changed |= self._source_check_watch.step(others)
         has_changed |= self._examine(requests, others, pins)
         if has_changed or mover.clock.monotonic() >= self._probed_at + self._probe_interval(others):
-            self._probe()
+            self._probe(others)
+        self._collect_results()
 
         own = self._refreshed(others)._replace(
-            answered=self._examiner.answered,
+            # A peer takes the answer as proof that this node's fitness is fresh.
+            answered=self._message.answered if self._firewall.is_awaited else self._examiner.answered,
             routers=self._exchange.routers(),
             holders={g: at for at, node in peers(self._config).items() if node in others for g in others[node].held},
             in_run=is_playbook_running(mover.clock),
             pins=pins,
         )
         self._message = own._replace(failing_back=self._placement.step(own, others), moves=budget.moves())
-        is_awaited = self._examiner.is_busy or self._awaits_doctor()
+        is_awaited = self._examiner.is_busy or self._is_check_incomplete()
         self._publish(others, _SHORT_ROUND if is_awaited else ROUND)
 
     def _wake(self) -> None:
@@ -136,12 +142,30 @@ class HealthLoop:
 
         unpinned = {group for health in others.values() for group in health.held if not pins.get(group, Pin()).node}
         awaits_failback = not unpinned.isdisjoint(self._preferring)
-        was_busy = examiner.is_busy
-        examiner.step(for_doctor, awaits_group=awaits_failback or check.needs_doctor)
-        return has_begun or (was_busy and not examiner.is_busy)
+        answered = examiner.answered
+        examiner.step(for_doctor | self._shared_requests(others), awaits_group=awaits_failback or check.needs_doctor)
+        has_answered = examiner.answered != answered
+        if has_begun or has_answered:
+            self._firewall.request(afresh=has_answered, is_awaited=True)
+        return has_begun or has_answered
 
-    def _awaits_doctor(self) -> bool:
-        return self._takeover_check.waits_for_doctor and not self._examiner.has_verdict
+    def _shared_requests(self, others: Mapping[str, HealthMessage]) -> Set[str]:
+        """Return the requests at which the peers have found a closed flow of a group that should leave this node.
+
+        This node answers them too, because a flow that it closes as well must not keep the group here.
+        """
+        own = self._message
+        tokens: Set[str] = set()
+        for group in own.held:
+            if own.fitness.get(group, Fitness()).grave_defects:
+                closing = (peer for peer in others.values() if peer.fitness.get(group, Fitness()).closed_flows)
+                tokens.update(token for peer in closing for token in (peer.answered or ())[-1:])
+        return tokens
+
+    def _is_check_incomplete(self) -> bool:
+        check = self._takeover_check
+        awaits_doctor = check.waits_for_doctor and not self._examiner.has_verdict
+        return awaits_doctor or (check.waits_for_firewall and self._firewall.is_awaited)
 
     def _is_wanted(self, group: str, holder: HealthMessage) -> bool:
         if group in self._message.held or group not in self._message.fitness:
@@ -154,9 +178,13 @@ class HealthLoop:
 
     def _probe_interval(self, others: Mapping[str, HealthMessage]) -> float:
         """Not every change causes a netlink event, so probe more often while a move may depend on the result."""
+        return 2 * ROUND if self._reasons_to_leave(others) or self._takeover_check.is_running else _PROBE_EVERY
+
+    def _reasons_to_leave(self, others: Mapping[str, HealthMessage]) -> Set[Loss]:
+        """Return the grave defects of all holders."""
         nodes = self._message, *others.values()
-        has_defect = any(each.fitness.get(group, Fitness()).defects for each in nodes for group in each.held)
-        return 2 * ROUND if has_defect or self._takeover_check.is_running else _PROBE_EVERY
+        held = (node.fitness.get(group, Fitness()) for node in nodes for group in node.held)
+        return {loss for fitness in held for loss in fitness.grave_defects}
 
     def _publish(self, others: Mapping[str, HealthMessage], seconds: float) -> None:
         """Publish this node's health for `seconds`, and again as soon as a link or an address changes.
@@ -176,6 +204,7 @@ class HealthLoop:
             if interrupt is None or interrupt.is_woken or pause.remaining() <= 0:
                 return
             self._probed = self._probed._replace(without_link=without_link(self._config, self._mover.interfaces()))
+            self._collect_results()
             self._message = self._refreshed(others)
 
     def _request_check_of_new_failures(self) -> None:
@@ -204,26 +233,35 @@ class HealthLoop:
         """Return a message with the present state of the links. This runs in the thread that answers the peers."""
         mover = self._mover
         groups = self._config.groups
-        probed = self._probed._replace(without_link=without_link(self._config, mover.interfaces()))
+        probed = self._known._replace(without_link=without_link(self._config, mover.interfaces()))
         fitness = {name: with_losses(each, mover, groups[name], probed) for name, each in message.fitness.items()}
         return message._replace(fitness=fitness)
 
-    def _probe(self) -> None:
-        before = self._probed
+    def _probe(self, others: Mapping[str, HealthMessage]) -> None:
+        # A quota or the time of day changes a firewall's verdict without a change of its rules.
+        is_decisive = any(loss.is_by_firewall for loss in self._reasons_to_leave(others))
+        self._firewall.request(afresh=is_decisive, is_awaited=False)
+        self._firewall.step()
         self._probed = probe(self._mover, self._config)
         self._probed_at = self._mover.clock.monotonic()
-        if self._probed.reasons and self._probed.reasons != before.reasons:
-            self._mover.log.warning(f"health: cannot serve all VIPs: {self._probed.reasons[0].text}")
-        elif before.reasons and not self._probed.reasons:
+
+    def _collect_results(self) -> None:
+        before = self._known.failures
+        self._firewall.step()
+        self._known = self._probed.plus(self._firewall.result).plus(self._examiner.closed_flows)
+        failures = self._known.failures
+        if failures and failures != before:
+            self._mover.log.warning(f"health: cannot serve all VIPs: {failures[0]}")
+        elif before and not self._known.reasons:
             self._mover.log.info("health: can serve all groups again")
 
     def _fitness(self, others: Mapping[str, HealthMessage]) -> Dict[str, Fitness]:
         state = self._mover.state
-        fitness = fitness_of(self._mover, self._config, self._engine, self._probed, self._examiner.verdict)
+        fitness = fitness_of(self._mover, self._config, self._engine, self._known, self._examiner.verdict)
         for group, addresses in self._generation_check.missed_vips(others).items():
             fitness[group] = fitness[group].with_losses(losses_of(addresses, NOT_CONFIGURED))
         for group in [group for group in fitness if not state.has_claim(group)]:
-            fitness[group] = self._takeover_check.applied_to(fitness[group], self._awaits_doctor())
+            fitness[group] = self._takeover_check.applied_to(fitness[group], self._is_check_incomplete())
             # An administrator's move pins the group only at its end, and no failback may begin before that.
             if group in self._preferring and state.is_locked(MOVING + group):
                 fitness[group] = fitness[group].with_flaw(UNCERTAIN, "it is still moving the group")

@@ -20,11 +20,12 @@ from cloudvip.base.fitness import (
     UNCERTAIN,
     UNPROVEN,
     UNSYNCED,
+    UNTRIED,
     Fitness,
 )
 
 # The flaws that make a standby the last choice while the holder has no reason to leave.
-_LAST_CHOICE = (*UNABLE, DEGRADED, UNSYNCED, FAILED, SUSPECT, NO_API)
+_LAST_CHOICE = (*UNABLE, DEGRADED, UNTRIED, UNSYNCED, FAILED, SUSPECT, NO_API)
 # Further ones during a planned move, which has rejected the standby for them.
 _REJECTED_IN_MOVE = (BEHIND, UNCERTAIN)
 

@@ -73,9 +73,11 @@ class Placement:
         """Return for how long each node's fitness has not changed in a way that matters."""
         holder = situation.holder
         has_vip_down = any(loss.is_total for loss in holder.defects)
-        conditions: Dict[str, object] = {self._config.node: (bool(holder.defects), has_vip_down, holder.has(STALE))}
+        conditions: Dict[str, object] = {}
+        conditions[self._config.node] = bool(holder.grave_defects), has_vip_down, holder.has(STALE)
         for node, peer in situation.peers.items():
-            conditions[node] = peer.losses, peer.has(*UNHEALTHY)
+            # A peer knows of closed flows only after the run of doctor that an attempt to move asks for.
+            conditions[node] = peer.losses - peer.closed_flows, peer.has(*UNHEALTHY)
         before = self._since[group]
         self._since[group] = {each: before.get(each, now) for each in conditions.items()}
         return {node: now - since for (node, _condition), since in self._since[group].items()}

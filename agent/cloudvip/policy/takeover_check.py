@@ -27,6 +27,8 @@ _INTERVAL = 5.0
 _SLOW_INTERVAL = 20.0
 # Seconds for which a holder has wanted this node before it runs doctor without being asked.
 _DOCTOR_DELAY = 2.0
+# Seconds for which the check waits for the trial of the firewall. A slow copy must not keep a VIP down.
+_FIREWALL_SECONDS = 2.0
 
 
 def is_wanted(standby: Fitness, holder: Fitness, vips: AbstractSet[str]) -> bool:
@@ -49,7 +51,7 @@ class TakeoverCheck:
         self._config = config
         self._on_result = on_result
         self._thread: Optional[threading.Thread] = None
-        self._requested_at = self._answered_at = -math.inf
+        self._requested_at = self._began_at = self._answered_at = -math.inf
         # The latest result of the present check; None before its first.
         self._api: Optional[ApiState] = None
         # The claims without an answer at the latest question.
@@ -69,6 +71,11 @@ class TakeoverCheck:
         """True if those steps are to run. They are slow, so they do not compete with a failover that begins at once."""
         return self.waits_for_doctor or self._mover.clock.monotonic() >= self._wanted_since + _DOCTOR_DELAY
 
+    @property
+    def waits_for_firewall(self) -> bool:
+        """True if the check has no result while the firewall is being tried."""
+        return self.is_running and self._mover.clock.monotonic() < self._began_at + _FIREWALL_SECONDS
+
     def step(self, is_requested: bool, is_wanted: bool) -> bool:
         """Begin, continue or end the check, and return whether it has just begun.
 
@@ -83,12 +90,13 @@ class TakeoverCheck:
         has_begun = self.is_running and not was_running
         if has_begun:
             self._api = None
+            self._began_at = now
         if self._is_question_due(now) and not (self._thread and self._thread.is_alive()):
             self._thread = crash.start_thread(self._ask, self._on_crash)
         return has_begun
 
-    def applied_to(self, fitness: Fitness, awaits_doctor: bool) -> Fitness:
-        """Return a standby's fitness with the state of the check. awaits_doctor: the check needs its result too."""
+    def applied_to(self, fitness: Fitness, is_incomplete: bool) -> Fitness:
+        """Return a standby's fitness with the state of the check. is_incomplete: it awaits doctor or the firewall."""
         api = self._api
         if not self.is_running:
             return fitness
@@ -96,7 +104,7 @@ class TakeoverCheck:
             return fitness._replace(check=CHECKING)
         if api is not ApiState.ANSWERS:
             return fitness.with_flaw(NO_API, "it cannot reach the cloud's API")._replace(check=CHECKED)
-        return fitness._replace(check=CHECKING if awaits_doctor else CHECKED)
+        return fitness._replace(check=CHECKING if is_incomplete else CHECKED)
 
     def _is_question_due(self, now: float) -> bool:
         if self.is_running:

@@ -13,7 +13,7 @@ import socket
 from typing import Callable, Container, Dict, Iterable, List, NamedTuple, Optional, Sequence, Tuple
 
 from cloudvip.base.netcopy.constants import Constants, constants_of
-from cloudvip.base.netcopy.fates import Connection, Fate
+from cloudvip.base.netcopy.fates import Connection, Fate, FirewallRule
 from cloudvip.base.netcopy.packets import ICMP, TCP, UDP, family_of, packed
 from cloudvip.base.netcopy.trial import Trial
 
@@ -54,6 +54,11 @@ class Judgement(NamedTuple):
 
     result: str = PASSES
     fate: Optional[Fate] = None
+
+    @property
+    def rule(self) -> Optional[FirewallRule]:
+        """The rule by which the traffic is DROPPED; None for any other result."""
+        return self.fate.last.dropped_by if self.fate and self.result == DROPPED else None
 
     @property
     def cause(self) -> str:

@@ -5,7 +5,6 @@ import contextlib
 import ctypes
 import os
 import queue
-import struct
 from typing import Callable, Dict, Iterator, List, Optional, Sequence, Tuple, TypeVar, Union, cast
 
 from cloudvip.base import crash
@@ -45,9 +44,11 @@ def copying() -> Iterator[None]:
         raise CopyError(error.strerror or "the kernel does not answer") from error
     except ProcessError as error:
         raise CopyError(str(error)) from error
-    except (LookupError, ValueError, struct.error) as error:
+    except CopyError:
+        raise
+    except Exception as error:
         # Another kernel may describe something differently.
-        raise CopyError(f"the kernel's answer is not understood: {crash.report(error)}") from error
+        raise CopyError(crash.report(error)) from error
 
 
 class Copy:

@@ -105,6 +105,7 @@ def _examine(mover: Mover, deadline: Deadline) -> List[Finding]:
         node = ExaminedNode(mover, mover.config(), deadline)
     except ConfigError as error:
         return [failure("configuration", str(error), PLAYBOOK)]
+    node.tries_afresh = True
     findings = examine(node).findings
     changed = links.changed_address(node)
     # On a clone, the other findings compare this machine with the original, and advise becoming like it.
@@ -112,9 +113,10 @@ def _examine(mover: Mover, deadline: Deadline) -> List[Finding]:
 
 
 def local_verdict(mover: Mover, config: Config) -> NodeVerdict:
-    """Return the verdict of the checks that make no call to the cloud. Raises ConfigError."""
+    """Return the verdict of the checks that need neither the cloud nor a copy of the network. Raises ConfigError."""
     # The trial of the programs is costly, and finds no failures.
-    skipped = (cloud.examine, _election, programs.examine)
+    with_copy = (*FIREWALL, ports.examine_peers, forwarding.examine_networks)
+    skipped = (cloud.examine, _election, programs.examine, *with_copy)
     return examine(ExaminedNode(mover, config, Deadline(mover.clock, CACHED_SECONDS)), skipped)
 
 
@@ -263,14 +265,17 @@ def _coverage(node: ExaminedNode) -> Iterator[Finding]:
         yield untested(name, f"nothing tests the setting {name}", "run a drill")
 
 
-_KERNEL = (links.examine, router.examine, router.examine_capacity, forwarding.examine, ports.examine_clients)
-# The steps that detect VIPs which the node could claim but not serve. They make no call to the cloud.
+_KERNEL = (links.examine, router.examine, router.examine_capacity, forwarding.examine)
+# The quick steps that detect VIPs which the node could claim but not serve. They make no call to the cloud.
 SERVING = (*_KERNEL, source_check.examine)
+# The steps that try the VIPs' ports and each pair of routed interfaces in a copy of the network.
+FIREWALL = (forwarding.examine_interfaces, ports.examine_clients)
 # The order matters: a step may use results that an earlier one has stored in the ExaminedNode.
 _STEPS: Tuple[Callable[[ExaminedNode], Iterator[Finding]], ...] = (
     _configuration,
     generation.examine,
     *_KERNEL,
+    *FIREWALL,
     prerequisites.examine,
     routing.examine,
     _engine,
@@ -278,6 +283,7 @@ _STEPS: Tuple[Callable[[ExaminedNode], Iterator[Finding]], ...] = (
     programs.examine,
     boot.examine,
     ports.examine_peers,
+    forwarding.examine_networks,
     router.examine_connections,
     _quorum,
     _checks,

@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Check that a router forwards between its VIPs' interfaces: the sysctl settings, the routes and the firewall."""
 
-from typing import Dict, Iterator, List
+from typing import AbstractSet, Dict, Iterator, List
 
 from cloudvip.base import process
 from cloudvip.base.findings import Finding, Level, ok
+from cloudvip.base.fitness import DROPS_ROUTED, Loss
 from cloudvip.base.netdev import NetdevError, name_of, swap_dots_and_slashes, sysctl
 from cloudvip.core.router.settings import Routing, routing_of
 from cloudvip.report.doctor import paths, routed_traffic
@@ -18,22 +19,44 @@ _Partners = Dict[str, List[str]]
 
 
 def examine(node: ExaminedNode) -> Iterator[Finding]:
-    """Report the settings, routes and firewall rules that keep this router from forwarding."""
+    """Report the settings and routes that keep this router from forwarding."""
     routing = routing_of(node.config)
     partners = _partners(node, routing)
     if not partners:
         return
-    found = list(_settings(node, partners))
-    # With forwarding switched off, no packet would get as far as the routes or the rules.
-    if found:
-        yield from found
-        return
-    for step in (_routing, routed_traffic.examine):
-        try:
-            found += step(node, routing, partners)
-        except (NetdevError, process.ProcessError) as error:
-            found.append(probe_failure(_SUBJECT, error))
-    yield from found or [ok(_SUBJECT, f"no rule drops the traffic between {', '.join(partners)}")]
+    try:
+        # With forwarding switched off, no packet would get as far as the routes or the rules.
+        yield from list(_settings(node, partners)) or list(_routing(node, routing, partners))
+    except (NetdevError, process.ProcessError) as error:
+        yield probe_failure(_SUBJECT, error)
+
+
+def examine_interfaces(node: ExaminedNode) -> Iterator[Finding]:
+    """Report the firewall rules that keep this router from forwarding through an interface."""
+    routing = routing_of(node.config)
+    partners = _partners(node, routing)
+    if partners and not any(_settings(node, partners)):
+        found = routed_traffic.examine_interfaces(node, routing, partners)
+        yield from found or [ok(_SUBJECT, f"no rule drops the traffic between {', '.join(partners)}")]
+
+
+def examine_networks(node: ExaminedNode) -> Iterator[Finding]:
+    """Report the firewall rules that drop the traffic of single networks, through interfaces that forward at all."""
+    routing = routing_of(node.config)
+    dropping = (vip for vip in node.routed_vips if Loss(vip.address, DROPS_ROUTED) in node.firewall_losses)
+    partners = _without(_partners(node, routing), {name_of(node.interfaces, vip) for vip in dropping})
+    if partners and routing.networks and not any(_settings(node, partners)):
+        yield from routed_traffic.examine_networks(node, routing, partners)
+
+
+def _without(partners: _Partners, broken: AbstractSet[str]) -> _Partners:
+    """Return the partners without some interfaces, and without those that forward only to these."""
+    remaining = {}
+    for name, others in partners.items():
+        working = [other for other in others if other not in broken]
+        if name not in broken and (working or not others):
+            remaining[name] = working
+    return remaining
 
 
 def _partners(node: ExaminedNode, routing: Routing) -> _Partners:

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The context object that the steps of `cloudvip doctor` share."""
 
-from typing import Any, Dict, Iterable, List, Optional, Set, Tuple
+from typing import Any, Container, Dict, Iterable, List, Optional, Set, Tuple
 
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config
@@ -39,14 +39,16 @@ class ExaminedNode(NodeView):
         self.elector_unit = ""
         # Whether the cloud checks may use cached results instead of calling the API.
         self.uses_cache = False
-        # Whether to skip the costly checks that can only give warnings.
+        # Whether to try the firewall even if nothing has changed since the last trial.
+        self.tries_afresh = False
+        # Whether to skip the costly checks that can only give warnings, or that concern single routed networks.
         self.only_failures = False
         # The addresses of the VIPs whose clients this node could not serve, although it could claim them.
         self.unserved: Set[str] = set()
         # The interfaces with the cloud's source/destination check, if this examination has queried the cloud for them.
         self.source_checks: Optional[Dict[str, Any]] = None
-        # The VIPs' ports that the firewall closes. A port has the same cause on all nodes.
-        self.closed_ports: Set[Loss] = set()
+        # The traffic that the steps so far have found the firewall to drop.
+        self.firewall_losses: Set[Loss] = set()
         # The node's network and firewall, once a step has read them: see firewall.py.
         self.snapshot: Optional[Snapshot] = None
 
@@ -64,5 +66,10 @@ class ExaminedNode(NodeView):
         """Add `vips` to `unserved`, and return the finding restricted to these VIPs and their groups."""
         addresses = {vip.address for vip in vips}
         self.unserved.update(addresses)
-        groups = (name for name, group in self.config.groups.items() if any(v.address in addresses for v in group.vips))
-        return finding._replace(kind=finding.kind or UNSERVED, groups=tuple(groups), vips=tuple(sorted(addresses)))
+        groups = self.groups_of(addresses)
+        return finding._replace(kind=finding.kind or UNSERVED, groups=groups, vips=tuple(sorted(addresses)))
+
+    def groups_of(self, addresses: Container[str]) -> Tuple[str, ...]:
+        """Return the names of the groups that have any of these VIPs."""
+        groups = self.config.groups.items()
+        return tuple(name for name, group in groups if any(vip.address in addresses for vip in group.vips))

@@ -6,13 +6,13 @@ It is a failure if a subnet or a network is not routed and no such route or rule
 """
 
 from ipaddress import IPv4Address, IPv4Network, ip_address
-from typing import Dict, Iterator, List, NamedTuple, Sequence, Set, Tuple
+from typing import Dict, Iterable, Iterator, List, NamedTuple, Sequence, Set, Tuple
 
 from cloudvip.base.findings import Finding, failure, warning
 from cloudvip.base.netdev import name_of
 from cloudvip.core.router import foreign, gate, routes
 from cloudvip.core.router.foreign import ForeignEntry
-from cloudvip.core.router.settings import Routing
+from cloudvip.core.router.settings import RoutedNetwork, Routing
 from cloudvip.report.doctor.node import ExaminedNode
 
 SUBJECT = "forwarding"
@@ -56,6 +56,26 @@ def override_warning(place: ServedNetwork, cause: str) -> Finding:
     return warning(SUBJECT, text, "it may be deliberate: ask whoever added it to set it on all nodes, or on none")
 
 
+def sample_of(routing: Routing) -> Routing:
+    """Return the routing with the first, the middle and the last network of each subnet."""
+    subnets = []
+    for subnet in routing.subnets:
+        networks = subnet.networks
+        chosen = dict.fromkeys((networks[0], networks[len(networks) // 2], networks[-1])) if networks else {}
+        subnets.append(subnet._replace(networks=tuple(chosen)))
+    return routing._replace(subnets=tuple(subnets))
+
+
+def with_only(routing: Routing, networks: Iterable[RoutedNetwork]) -> Routing:
+    """Return the routing with only these of its networks."""
+    kept = {each.known_as for each in networks}
+    subnets = (
+        subnet._replace(networks=tuple(each for each in subnet.networks if each.known_as in kept))
+        for subnet in routing.subnets
+    )
+    return routing._replace(subnets=tuple(subnets))
+
+
 def served_networks(node: ExaminedNode, routing: Routing) -> List[ServedNetwork]:
     """Return the subnets of the VIPs, followed by the networks that are routed through them."""
     subnets = {
@@ -88,7 +108,7 @@ def examine(node: ExaminedNode, routing: Routing, partners: Dict[str, List[str]]
 
     partners: for each interface, those to which it may forward.
     """
-    every = served_networks(node, routing)
+    every = served_networks(node, sample_of(routing) if node.only_failures else routing)
     own = _own_addresses(node)
     first = {place.interface: place for place in reversed(every)}
     places = [place for place in every if place.interface in partners]

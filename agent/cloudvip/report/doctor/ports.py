@@ -4,24 +4,27 @@
 import ipaddress
 import zlib
 from functools import partial
-from typing import Any, Dict, Iterator, List, Mapping, Tuple
+from typing import AbstractSet, Any, Dict, Iterator, List, Mapping, NamedTuple, Sequence, Set, Tuple
 
+from cloudvip.base.config import Config
 from cloudvip.base.findings import PLAYBOOK, Finding, Level, defect, ok, untested
-from cloudvip.base.fitness import Loss
+from cloudvip.base.fitness import CLOSES_PORTS, PORT, Loss, condensed, losses_of
 from cloudvip.base.netcopy.fates import NODE, Connection
 from cloudvip.base.netcopy.packets import UDP
-from cloudvip.base.netcopy.traffic import DROPPED, PASSES, UNROUTED, Judgement, TrafficClass, judge
+from cloudvip.base.netcopy.traffic import DROPPED, PARTLY, PASSES, UNROUTED, Judgement, TrafficClass, judge, span
 from cloudvip.base.netcopy.trial import Trial
 from cloudvip.base.netdev import name_of
 from cloudvip.engines.peers import peers
 from cloudvip.report.doctor import firewall
-from cloudvip.report.doctor.firewall import Examined, listed
+from cloudvip.report.doctor.firewall import listed
 from cloudvip.report.doctor.node import ExaminedNode
 from cloudvip.report.verdict import ENGINE, UNSERVED, WOULD_NOT
 
 _SUBJECT = "ports"
 _OF_PEERS = "firewall"
+_PUBLISHED = "published ports"
 _REMEDY = f"{PLAYBOOK}; if the port stays closed, that rule is yours: open the port before it"
+_BAN_REMEDY = "if that ban is not wanted, lift it with the program that has made it"
 _PEERS_REMEDY = (
     "if that rule is a ban daemon's, lift the ban and exempt the nodes; if it is yours, put a rule before it that "
     "accepts this traffic between the nodes (corosync: UDP 5405-5412, VRRP: IP protocol 112, conntrackd: UDP "
@@ -37,6 +40,26 @@ _PUBLISHED_REMEDY = (
     "container in the host's network. If everyone may connect, write that into `from`"
 )
 _Port = Mapping[str, Any]
+
+
+class _TriedPort(NamedTuple):
+    """is_ban: a rule drops its only client, and treats other senders differently. is_published: see published()."""
+
+    traffic: TrafficClass
+    text: str
+    judgement: Judgement
+    is_ban: bool
+    is_published: bool
+
+    @property
+    def passes(self) -> bool:
+        # A client may have no route back, as one of the internet has in a closed network.
+        has_arrived = self.judgement.fate is not None and self.judgement.fate.answer is not None
+        return self.judgement.result == PASSES or (self.judgement.result == UNROUTED and has_arrived)
+
+    @property
+    def is_dropped(self) -> bool:
+        return self.judgement.result == DROPPED
 
 
 def examine_peers(node: ExaminedNode) -> Iterator[Finding]:
@@ -66,7 +89,7 @@ def _peer_traffic(node: ExaminedNode) -> Dict[TrafficClass, str]:
     return found
 
 
-def _try_peers(names: Mapping[TrafficClass, str], trial: Trial) -> Examined:
+def _try_peers(names: Mapping[TrafficClass, str], trial: Trial) -> List[Finding]:
     dropped: Dict[str, List[str]] = {}
     doubtful: Dict[str, Finding] = {}
     for traffic, judgement in judge(trial, names).items():
@@ -76,15 +99,21 @@ def _try_peers(names: Mapping[TrafficClass, str], trial: Trial) -> Examined:
         elif judgement.result not in (PASSES, UNROUTED):
             doubtful.setdefault(judgement.cause, firewall.in_doubt(_OF_PEERS, names[traffic], judgement))
     defects = [defect(_OF_PEERS, f"{cause} drops {listed(each)}", _PEERS_REMEDY) for cause, each in dropped.items()]
-    return Examined([*defects, *doubtful.values()])
+    return [*defects, *doubtful.values()]
 
 
 def examine_clients(node: ExaminedNode) -> Iterator[Finding]:
-    """Report a failure for each group with a port that the firewall closes to all of its clients."""
+    """Report a failure for each group with a port that the firewall closes to all of its clients, unless by a ban."""
     ports = _declared(node)
     if ports:
-        found = firewall.examine(node, _SUBJECT, ports.keys, partial(_try_clients, node, ports))
+        found = firewall.examine(node, _SUBJECT, ports.keys, partial(_try_clients, node, ports), groups(node.config))
         yield from found or [ok(_SUBJECT, "the firewall admits the clients of the VIPs")]
+
+
+def groups(config: Config) -> Set[str]:
+    """Return the groups at whose VIPs the inventory opens ports."""
+    addresses = {port["address"] for port in config.site.get("ports", ())}
+    return {name for name, group in config.groups.items() if any(vip.address in addresses for vip in group.vips)}
 
 
 def _declared(node: ExaminedNode) -> Dict[TrafficClass, _Port]:
@@ -100,45 +129,91 @@ def _declared(node: ExaminedNode) -> Dict[TrafficClass, _Port]:
     return found
 
 
-def _try_clients(node: ExaminedNode, ports: Mapping[TrafficClass, _Port], trial: Trial) -> Examined:
-    groups = {vip.address: name for name, group in node.config.groups.items() for vip in group.vips}
-    closed: Dict[Tuple[str, str], List[str]] = {}
-    doubtful: Dict[str, Finding] = {}
-    losses = []
-    for traffic, judgement in judge(trial, ports).items():
-        text = "{ports}/{protocol} of {address} for {source}".format_map(ports[traffic])
-        if judgement.result == DROPPED:
-            closed.setdefault((groups[traffic.destination], judgement.cause), []).append(text)
-            losses.append(Loss(traffic.destination, cause_of(traffic)))
-        # A client may have no route back, as one of the internet has in a closed network.
-        elif judgement.result != PASSES and not (judgement.result == UNROUTED and _has_arrived(judgement)):
-            doubtful.setdefault(judgement.cause, firewall.in_doubt(_SUBJECT, "port " + text, judgement))
-    findings = [
-        closed_to_clients(f"the firewall closes {_named(texts)} by {cause}", _REMEDY, group)
-        for (group, cause), texts in closed.items()
-    ]
-    return Examined([*findings, *doubtful.values(), *_warnings(node, published(trial, list(ports)))], losses)
+def _try_clients(node: ExaminedNode, ports: Mapping[TrafficClass, _Port], trial: Trial) -> List[Finding]:
+    addresses = sorted({traffic.destination for traffic in ports})
+    batches, untried = firewall.in_batches(addresses, partial(_try_vips, trial, ports))
+    tried = [port for batch in batches for port in batch]
+    findings = [*_closed(node, tried), *_doubtful(node, tried)]
+    findings += _warnings(node, [port.traffic for port in tried if port.is_published])
+    if untried:
+        left = firewall.out_of_time(_SUBJECT, f"the ports of {len(untried)} of {len(addresses)} VIPs")
+        findings.append(left._replace(groups=node.groups_of(set(untried))))
+    return findings
 
 
-def _has_arrived(judgement: Judgement) -> bool:
-    return bool(judgement.fate and judgement.fate.answer)
+def _try_vips(trial: Trial, ports: Mapping[TrafficClass, _Port], addresses: Sequence[str]) -> List[_TriedPort]:
+    traffics = [traffic for traffic in ports if traffic.destination in addresses]
+    judged = judge(trial, traffics)
+    banned = _banned(trial, judged)
+    bypassed = published(trial, traffics)
+    texts = {each: "{ports}/{protocol} of {address} for {source}".format_map(ports[each]) for each in traffics}
+    return [_TriedPort(each, texts[each], judged[each], each in banned, each in bypassed) for each in traffics]
 
 
-def closed_to_clients(text: str, remedy: str, group: str) -> Finding:
+def _banned(trial: Trial, judged: Mapping[TrafficClass, Judgement]) -> Set[TrafficClass]:
+    """Return the ports of one client that a rule drops, although a stranger does not meet that rule."""
+    controls = {}
+    for traffic, judgement in judged.items():
+        first, last = span(traffic.source)
+        if first == last and judgement.rule and judgement.rule.text:
+            controls[traffic] = judgement.rule, traffic._replace(source=_stranger(traffic))
+    of_strangers = judge(trial, (control for _rule, control in controls.values()))
+    return {traffic for traffic, (rule, control) in controls.items() if not rule.is_same(of_strangers[control].rule)}
+
+
+def _stranger(traffic: TrafficClass) -> str:
+    return _IPV6_STRANGER if ":" in traffic.destination else _STRANGER
+
+
+def _closed(node: ExaminedNode, tried: Sequence[_TriedPort]) -> Iterator[Finding]:
+    """Report the closed ports of each group by their causes. A VIP is not closed to everybody by bans alone."""
+    group_of = {vip.address: name for name, group in node.config.groups.items() for vip in group.vips}
+    maybe_open = {port.traffic.destination for port in tried if not port.is_dropped}
+    closed: Dict[Tuple[str, str, bool], List[_TriedPort]] = {}
+    for port in tried:
+        if port.is_dropped:
+            closed.setdefault((group_of[port.traffic.destination], port.judgement.cause, port.is_ban), []).append(port)
+    for (group, cause, is_ban), ports in closed.items():
+        named = _named([port.text for port in ports])
+        losses = {loss_of(PORT, port.traffic.destination, port.traffic) for port in ports}
+        if is_ban:
+            ban = defect(_SUBJECT, f"the only client of {named} is banned by {cause}", _BAN_REMEDY)
+            yield ban._replace(losses=tuple(sorted(condensed(losses))))
+            continue
+        all_closed = {port.traffic.destination for port in ports} - maybe_open
+        losses.update(losses_of(all_closed, CLOSES_PORTS))
+        yield closed_to_clients(f"the firewall closes {named} by {cause}", _REMEDY, group, losses)
+
+
+def _doubtful(node: ExaminedNode, tried: Sequence[_TriedPort]) -> Iterator[Finding]:
+    """Report the ports that may be dropped by their causes, each with the groups in which a VIP has no open port."""
+    with_open_port = {port.traffic.destination for port in tried if port.passes or port.judgement.result == PARTLY}
+    doubtful: Dict[str, List[_TriedPort]] = {}
+    for port in tried:
+        if not (port.passes or port.is_dropped):
+            doubtful.setdefault(port.judgement.cause, []).append(port)
+    for ports in doubtful.values():
+        unknown = {port.traffic.destination for port in ports} - with_open_port
+        finding = firewall.in_doubt(_SUBJECT, "port " + ports[0].text, ports[0].judgement)
+        yield finding._replace(groups=node.groups_of(unknown))
+
+
+def closed_to_clients(text: str, remedy: str, group: str, losses: AbstractSet[Loss]) -> Finding:
     # Reported under ENGINE, so that a run still serves the other ports and VIPs before it fails for this one.
-    return Finding(Level.FAILURE, ENGINE, WOULD_NOT + text, remedy, kind=UNSERVED, groups=(group,))
+    finding = Finding(Level.FAILURE, ENGINE, WOULD_NOT + text, remedy, kind=UNSERVED, groups=(group,))
+    return finding._replace(losses=tuple(sorted(condensed(losses))))
 
 
-def cause_of(traffic: TrafficClass) -> str:
-    """Return a name for some traffic that is the same on all nodes, and short enough for a health message."""
-    return "port {:x}".format(zlib.crc32(" ".join(traffic[:4]).encode()))
+def loss_of(kind: str, vip: str, traffic: TrafficClass) -> Loss:
+    """Return the loss of a PORT or a FLOW, with a cause that is short enough for a health message."""
+    return Loss(vip, "{} {:x}".format(kind, zlib.crc32(" ".join(traffic[:4]).encode())))
 
 
 def published(trial: Trial, declared: List[TrafficClass]) -> List[TrafficClass]:
     """Return the ports at which destination NAT takes a stranger past the firewall's `from`."""
     tried = {}
     for traffic in declared:
-        stranger = _IPV6_STRANGER if ":" in traffic.destination else _STRANGER
+        stranger = _stranger(traffic)
         others = (each for each in declared if each[1:4] == traffic[1:4])
         if not any(ipaddress.ip_address(stranger) in ipaddress.ip_network(each.source) for each in others):
             port = int(traffic.ports.partition("-")[0])
@@ -158,9 +233,9 @@ def _warnings(node: ExaminedNode, bypassed: List[TrafficClass]) -> Iterator[Find
         return
     text = f"destination NAT, as for a container, takes {_named(texts)} past the firewall's `from`"
     if node.config.site.get("has_security_rules"):
-        yield untested(_SUBJECT, f"only the cloud's rules limit the clients, as {text}", _PUBLISHED_REMEDY)
+        yield untested(_PUBLISHED, f"only the cloud's rules limit the clients, as {text}", _PUBLISHED_REMEDY)
     else:
-        yield defect(_SUBJECT, f"{text}, so everyone can connect", _PUBLISHED_REMEDY)
+        yield defect(_PUBLISHED, f"{text}, so everyone can connect", _PUBLISHED_REMEDY)
 
 
 def _named(texts: List[str]) -> str:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Check that other people's firewall rules let a router's traffic pass: its networks, and the entries of their filters.
+"""Check that other people's firewall rules let a router's traffic pass: each pair of interfaces, and each network.
 
 A rule that drops all of one network and spares the others is taken as a quarantine, and gives only a warning. So does
 a block between two subnets, unless the firewall has lost track of an interface.
@@ -8,12 +8,15 @@ a block between two subnets, unless the firewall has lost track of an interface.
 import os
 from typing import Dict, FrozenSet, Iterator, List, Mapping, NamedTuple, Optional, Sequence, Set, Tuple
 
+from cloudvip.base import process
 from cloudvip.base.findings import OWN_RULE, PLAYBOOK, Finding, failure, warning
-from cloudvip.base.fitness import Loss
+from cloudvip.base.fitness import DROPS_ROUTED, FLOW, Loss, losses_of
+from cloudvip.base.netcopy import snapshot
 from cloudvip.base.netcopy.constants import constants_of
 from cloudvip.base.netcopy.fates import FirewallRule
+from cloudvip.base.netcopy.tables import Table
 from cloudvip.base.netcopy.traffic import (
-    DROPPED,
+    PARTLY,
     PASSES,
     UNDECIDED,
     Judgement,
@@ -22,16 +25,20 @@ from cloudvip.base.netcopy.traffic import (
     named_hosts,
     translated,
 )
-from cloudvip.base.netcopy.trial import Trial
+from cloudvip.base.netcopy.trial import Copy, Trial
 from cloudvip.base.netdev import name_of
+from cloudvip.core.router import rules
 from cloudvip.core.router.settings import ANYWHERE, Permit, RoutedNetwork, Routing
 from cloudvip.report.doctor import firewall, paths, ports
-from cloudvip.report.doctor.firewall import Examined, listed
+from cloudvip.report.doctor.firewall import listed
 from cloudvip.report.doctor.node import ExaminedNode
 from cloudvip.report.doctor.paths import ServedNetwork
 from cloudvip.report.verdict import NOT_FORWARDING
 
 _SUBJECT = paths.SUBJECT
+_NETWORKS = "routed networks"
+# The base chains of the router's table that change addresses. The others count, or drop what the inventory asks for.
+_TRANSLATING = ("arriving", "postrouting", "leaving")
 _FIREWALLD = "inet firewalld"
 # This file exists if the playbook manages firewalld.
 _FIREWALLD_POLICY = "/etc/firewalld/policies/cloudvip-peers.xml"
@@ -65,14 +72,42 @@ class _Flow(NamedTuple):
         return f"{service} of `{self.direction}` of {self.place.name}"
 
 
-def examine(node: ExaminedNode, routing: Routing, partners: Partners) -> List[Finding]:
-    def flows() -> List[_Flow]:
-        return list(_flows(paths.served_networks(node, routing), routing, partners))
+class _OfNetworks(NamedTuple):
+    """The result for some routed networks. dropped: the flows that are failures. undecided: those that may be."""
 
-    def work(trial: Trial) -> Examined:
-        return _Examination(node, trial, flows()).result()
+    dropped: Dict[_Flow, Judgement]
+    undecided: Dict[_Flow, Judgement]
+    warnings: List[Finding]
 
-    return firewall.examine(node, _SUBJECT, lambda: (each.traffic for each in flows()), work, is_routed=True)
+
+def examine_interfaces(node: ExaminedNode, routing: Routing, partners: Partners) -> List[Finding]:
+    """Report the interfaces that forward nothing. A sample stands for the networks, however many there are."""
+    sample = paths.sample_of(routing)
+
+    def work(trial: Trial) -> List[Finding]:
+        return _Examination(node, trial, sample, partners).of_interfaces()
+
+    return firewall.examine(node, _SUBJECT, lambda: _traffics(node, sample, partners), work, node.config.routed)
+
+
+def examine_networks(node: ExaminedNode, routing: Routing, partners: Partners) -> List[Finding]:
+    """Report the routed networks of which the firewall drops all traffic, or an entry of their filters."""
+
+    def work(trial: Trial) -> List[Finding]:
+        def examined(batch: Sequence[RoutedNetwork]) -> _OfNetworks:
+            return _Examination(node, trial, paths.with_only(routing, batch), partners).of_networks()
+
+        batches, untried = firewall.in_batches(routing.networks, examined)
+        findings = list(_merged(node, batches))
+        if untried:
+            findings.append(firewall.out_of_time(_NETWORKS, f"{len(untried)} of {len(routing.networks)} networks"))
+        return findings
+
+    return firewall.examine(node, _NETWORKS, lambda: _traffics(node, routing, partners), work)
+
+
+def _traffics(node: ExaminedNode, routing: Routing, partners: Partners) -> Iterator[TrafficClass]:
+    return (each.traffic for each in _flows(paths.served_networks(node, routing), routing, partners))
 
 
 def cut_off(node: ExaminedNode, names: Sequence[str], text: str, advice: str) -> Finding:
@@ -131,36 +166,79 @@ def _flow(
     return _Flow(place, direction, other, permit, traffic)
 
 
+def _with_translation(node: ExaminedNode, trial: Trial, routing: Routing) -> Trial:
+    """Return a trial with the router's own SNAT and mappings. Raises CopyError.
+
+    They are made anew for only these networks, because copying a table with thousands of them takes seconds.
+    """
+    chains = rules.chains_of(routing, node.interfaces, (), is_waiting=False)
+    kept = {name: chain for name, chain in chains.items() if name in _TRANSLATING or name.startswith("chain ")}
+    if kept.keys().isdisjoint(_TRANSLATING):
+        return trial
+    found = trial.snapshot
+
+    def load(_copy: Copy) -> List[Table]:
+        process.run(["nft", "--file", "-"], rules.table(kept).encode("utf-8"), rules.SECONDS)
+        return snapshot.read(found.families).completed().tables
+
+    without_firewall = Trial(found._replace(tables=[], ipsets=[], legacy={}), trial.deadline)
+    loaded = without_firewall.in_copy([], load, is_traced=False)
+    return Trial(found._replace(tables=[*found.tables, *loaded]), trial.deadline)
+
+
+def _without_filters(routing: Routing) -> Routing:
+    subnets = (
+        subnet._replace(networks=tuple(each._replace(inbound=None, outbound=None) for each in subnet.networks))
+        for subnet in routing.subnets
+    )
+    return routing._replace(subnets=tuple(subnets))
+
+
 class _Examination:
-    """Sorts the flows that are dropped by their causes. The constructor and result() raise CopyError."""
+    """Tries the flows of the subnets and networks of a Routing. The constructor and the methods raise CopyError."""
 
-    def __init__(self, node: ExaminedNode, trial: Trial, flows: Sequence[_Flow]) -> None:
+    def __init__(self, node: ExaminedNode, trial: Trial, routing: Routing, partners: Partners) -> None:
         self._node = node
-        self._trial = trial
-        self._flows = flows
-        self._judged = judge(trial, (each.traffic for each in flows))
-        self._dropped = {flow: rule for flow in flows for rule in [_rule_of(self._judged[flow.traffic])] if rule}
+        self._trial = _with_translation(node, trial, _without_filters(routing))
+        self._flows = list(_flows(paths.served_networks(node, routing), routing, partners))
+        self._judged = judge(self._trial, (each.traffic for each in self._flows))
+        self._dropped = {flow: rule for flow in self._flows for rule in [self._judged[flow.traffic].rule] if rule}
+        self._in_quarantine = self._quarantined()
 
-    def result(self) -> Examined:
-        quarantined = self._quarantined()
-        warnings = {
-            flow.place.network: paths.override_warning(flow.place, f"{self._dropped[flow]},")._replace(kind=OWN_RULE)
-            for flow in quarantined
-        }
-        for place, rule in self._banned_hosts():
-            warnings.setdefault(place.network, paths.override_warning(place, f"{rule},")._replace(kind=OWN_RULE))
-        # A quarantine also drops the filter's entries, and the answers of the other direction.
-        excused = {(flow.place.network, str(self._dropped[flow])) for flow in quarantined}
-        dropped = [flow for flow, rule in self._dropped.items() if (flow.place.network, str(rule)) not in excused]
-        of_interfaces = (
-            list(self._renamed(dropped)) or list(self._without_zone(dropped)) or list(self._cut_off(dropped))
-        )
-        if of_interfaces:
-            return Examined([*of_interfaces, *warnings.values()])
-        failures, losses = self._declared(dropped)
-        return Examined([*failures, *self._blocked_subnets(dropped), *warnings.values(), *self._undecided()], losses)
+    def of_interfaces(self) -> List[Finding]:
+        dropped = self._without_quarantines()
+        failures = list(self._renamed(dropped)) or list(self._without_zone(dropped)) or list(self._cut_off(dropped))
+        warnings = self._warnings([flow for flow in self._flows if not flow.place.via])
+        if failures:
+            return [*failures, *warnings]
+        return [*self._blocked_subnets(dropped), *warnings, *self._doubtful_interfaces()]
 
-    def _quarantined(self) -> List[_Flow]:
+    def of_networks(self) -> _OfNetworks:
+        flows = [flow for flow in self._flows if flow.place.via]
+        open_ones = {flow.place.network for flow in flows if flow not in self._dropped}
+        dropped = {}
+        for flow in self._without_quarantines():
+            # A network of which nothing passes is reported as a whole, and any other by the entries of its filter.
+            is_dead = flow.place.network not in open_ones
+            if flow.place.via and is_dead == (flow.permit is None):
+                dropped[flow] = self._judged[flow.traffic]
+        judged = {flow: self._judged[flow.traffic] for flow in flows}
+        undecided = {flow: judgement for flow, judgement in judged.items() if judgement.result == UNDECIDED}
+        return _OfNetworks(dropped, undecided, self._warnings(flows))
+
+    def _without_quarantines(self) -> List[_Flow]:
+        """Return the dropped flows. A quarantine explains the filter's entries too, and the answers."""
+        excused = {(flow.place.network, str(self._dropped[flow])) for flow in self._in_quarantine}
+        return [flow for flow, rule in self._dropped.items() if (flow.place.network, str(rule)) not in excused]
+
+    def _warnings(self, flows: Sequence[_Flow]) -> List[Finding]:
+        """Return a warning for each network of these flows that is in quarantine, or has a host that is."""
+        blocked = {flow.place: self._dropped[flow] for flow in flows if flow in self._in_quarantine}
+        for place, rule in self._banned_hosts(flows):
+            blocked.setdefault(place, rule)
+        return [paths.override_warning(place, f"{rule},")._replace(kind=OWN_RULE) for place, rule in blocked.items()]
+
+    def _quarantined(self) -> Set[_Flow]:
         """Return the flows of whole networks that a rule drops, although it spares other senders or receivers."""
         subnets = {flow.place.interface: str(flow.place.network) for flow in self._flows if not flow.place.via}
         controls: Dict[_Flow, List[TrafficClass]] = {}
@@ -171,18 +249,17 @@ class _Examination:
             elif neighbours:
                 controls[flow] = [flow.traffic._replace(destination=neighbours[0])]
         judged = judge(self._trial, (each for several in controls.values() for each in several))
-        return [
+        return {
             flow
             for flow, several in controls.items()
-            if not any(self._dropped[flow].is_same(_rule_of(judged[each])) for each in several)
-        ]
+            if not any(self._dropped[flow].is_same(judged[each].rule) for each in several)
+        }
 
-    def _banned_hosts(self) -> Iterator[Tuple[ServedNetwork, FirewallRule]]:
+    def _banned_hosts(self, flows: Sequence[_Flow]) -> Iterator[Tuple[ServedNetwork, FirewallRule]]:
         """Yield the networks that pass, each with a rule that drops everything of a host that the firewall names."""
-        snapshot = self._trial.snapshot
-        own = set(snapshot.network.own_addresses)
-        named = constants_of(snapshot)
-        passing = (flow for flow in self._flows if flow.permit is None and self._judged[flow.traffic].result == PASSES)
+        own = set(self._trial.snapshot.network.own_addresses)
+        named = constants_of(self._trial.snapshot)
+        passing = (flow for flow in flows if flow.permit is None and self._judged[flow.traffic].result == PASSES)
         tried: Dict[TrafficClass, ServedNetwork] = {}
         for flow in {(each.place.network, each.direction): each for each in passing}.values():
             for host in named_hosts(str(flow.place.network), own, named)[:_MOST_HOSTS]:
@@ -191,7 +268,7 @@ class _Examination:
                 else:
                     tried[flow.traffic._replace(destination=host)] = flow.place
         judged = judge(self._trial, tried)
-        yield from ((place, rule) for traffic, place in tried.items() for rule in [_rule_of(judged[traffic])] if rule)
+        yield from ((place, rule) for traffic, place in tried.items() for rule in [judged[traffic].rule] if rule)
 
     def _renamed(self, dropped: Sequence[_Flow]) -> Iterator[Finding]:
         """Report the interfaces whose traffic the firewall drops only because they have a new name."""
@@ -201,20 +278,20 @@ class _Examination:
         concerned = [flow for flow in dropped if not flow.place.via and old_names.keys() & _interfaces(flow)]
         if not concerned:
             return
-        snapshot = self._trial.snapshot
-        before = snapshot._replace(tables=snapshot.foreign_tables, network=snapshot.network.renamed(old_names))
+        now = self._trial.snapshot
+        before = now._replace(tables=now.foreign_tables, network=now.network.renamed(old_names))
         traffics = {
             flow: flow.traffic._replace(interfaces=tuple(old_names.get(e or "", e) for e in flow.traffic.interfaces))
             for flow in concerned
         }
         judged = judge(Trial(before, self._trial.deadline), traffics.values())
         for name, old in sorted(old_names.items()):
-            flows = [flow for flow in concerned if name in _interfaces(flow) and not _rule_of(judged[traffics[flow]])]
+            flows = [flow for flow in concerned if name in _interfaces(flow) and not judged[traffics[flow]].rule]
             if flows:
                 rule = self._dropped[flows[0]]
                 text = f"traffic routed through {name} is dropped by {rule}, which knows the interface as {old}"
                 advice = f"{PLAYBOOK}; in firewall rules of your own, replace {old} with {name}"
-                yield cut_off(node, [name], text, advice)
+                yield self._drops_all([name], text, advice)
 
     def _without_zone(self, dropped: Sequence[_Flow]) -> Iterator[Finding]:
         """Report the interfaces that are in no zone of firewalld, although the playbook has put each into one."""
@@ -225,37 +302,27 @@ class _Examination:
         for name in sorted(closed):
             if not any(table.names(name) for table in self._trial.snapshot.tables if str(table) == _FIREWALLD):
                 text = f"firewalld rejects new connections into {name}, which is in no zone"
-                yield cut_off(self._node, [name], text, PLAYBOOK)
+                yield self._drops_all([name], text, PLAYBOOK)
 
     def _cut_off(self, dropped: Sequence[_Flow]) -> Iterator[Finding]:
         """Report the interfaces of which no flow passes."""
         open_ones = {flow.place.interface for flow in self._flows if flow not in self._dropped}
-        names = sorted({flow.place.interface for flow in dropped} - open_ones)
+        names = sorted({flow.place.interface for flow in dropped} - open_ones - self._forwarding())
         if names:
             of_first = [flow for flow in dropped if flow.place.interface == names[0]]
             rule = self._dropped[of_first[0]]
             text = f"all traffic routed through {' and '.join(names)} is dropped by {rule}"
             every = sorted({name for flow in self._flows for name in _interfaces(flow)})
-            yield cut_off(self._node, names, text, remedy(rule, every))
+            yield self._drops_all(names, text, remedy(rule, every))
 
-    def _declared(self, dropped: Sequence[_Flow]) -> Tuple[List[Finding], List[Loss]]:
-        """Return the failures and losses of the filters' entries, and of routed networks of which nothing passes."""
-        node = self._node
-        open_ones = {flow.place.network for flow in self._flows if flow not in self._dropped}
-        groups = {vip.address: name for name, group in node.config.groups.items() for vip in group.vips}
-        texts: Dict[Tuple[str, str], Dict[str, None]] = {}
-        losses = set()
-        for flow in dropped:
-            is_dead = bool(flow.place.via) and flow.place.network not in open_ones
-            if is_dead if flow.permit is None else not is_dead:
-                vip = node.vips_on(flow.place.interface, node.routed_vips)[0].address
-                texts.setdefault((groups[vip], self._judged[flow.traffic].cause), {})[str(flow)] = None
-                losses.add(Loss(vip, ports.cause_of(flow.traffic)))
-        failures = [
-            ports.closed_to_clients(f"{cause} drops {listed(list(each))}", _OPEN_IT, group)
-            for (group, cause), each in texts.items()
-        ]
-        return failures, sorted(losses)
+    def _forwarding(self) -> Set[str]:
+        """Return the interfaces through which some flow has passed."""
+        passing = (flow for flow in self._flows if self._judged[flow.traffic].result in (PASSES, PARTLY))
+        return {name for flow in passing for name in _interfaces(flow)}
+
+    def _drops_all(self, names: Sequence[str], text: str, advice: str) -> Finding:
+        finding = cut_off(self._node, names, text, advice)
+        return finding._replace(losses=tuple(sorted(losses_of(finding.vips, DROPS_ROUTED))))
 
     def _blocked_subnets(self, dropped: Sequence[_Flow]) -> Iterator[Finding]:
         """Warn of two interfaces between which nothing passes, in either direction."""
@@ -266,17 +333,40 @@ class _Examination:
                 text = f"all traffic between {' and '.join(sorted(pair))} is dropped by {rule}"
                 yield warning(_SUBJECT, text, remedy(rule, sorted(pair)))
 
-    def _undecided(self) -> Iterator[Finding]:
-        causes: Set[str] = set()
-        for flow in self._flows:
-            judgement = self._judged[flow.traffic]
-            if judgement.result == UNDECIDED and judgement.cause not in causes:
-                causes.add(judgement.cause)
-                yield firewall.in_doubt(_SUBJECT, str(flow), judgement)
+    def _doubtful_interfaces(self) -> Iterator[Finding]:
+        """Report the causes that may drop a subnet's flows, each with the groups of the interfaces that pass none."""
+        node = self._node
+        judged = {flow: self._judged[flow.traffic] for flow in self._flows}
+        forwarding = self._forwarding()
+        doubtful: Dict[str, List[_Flow]] = {}
+        for flow, judgement in judged.items():
+            is_relevant = not flow.place.via or flow.place.interface not in forwarding
+            if judgement.result == UNDECIDED and is_relevant:
+                doubtful.setdefault(judgement.cause, []).append(flow)
+        for flows in doubtful.values():
+            names = {flow.place.interface for flow in flows} - forwarding
+            unknown = {vip.address for name in names for vip in node.vips_on(name, node.routed_vips)}
+            finding = firewall.in_doubt(_SUBJECT, str(flows[0]), judged[flows[0]])
+            yield finding._replace(groups=node.groups_of(unknown))
 
 
-def _rule_of(judgement: Judgement) -> Optional[FirewallRule]:
-    return judgement.fate.last.dropped_by if judgement.fate and judgement.result == DROPPED else None
+def _merged(node: ExaminedNode, batches: Sequence[_OfNetworks]) -> Iterator[Finding]:
+    """Yield one failure for each group and cause, the warnings, and one finding for each cause of a doubt."""
+    groups = {vip.address: name for name, group in node.config.groups.items() for vip in group.vips}
+    vips = {name_of(node.interfaces, vip): vip.address for vip in reversed(node.routed_vips)}
+    dropped: Dict[Tuple[str, str], Dict[Loss, str]] = {}
+    doubtful: Dict[str, Finding] = {}
+    for batch in batches:
+        for flow, judgement in batch.dropped.items():
+            vip = vips[flow.place.interface]
+            dropped.setdefault((groups[vip], judgement.cause), {})[ports.loss_of(FLOW, vip, flow.traffic)] = str(flow)
+        for flow, judgement in batch.undecided.items():
+            doubtful.setdefault(judgement.cause, firewall.in_doubt(_NETWORKS, str(flow), judgement))
+    for (group, cause), texts in dropped.items():
+        named = listed(list(dict.fromkeys(texts.values())))
+        yield ports.closed_to_clients(f"{cause} drops {named}", _OPEN_IT, group, texts.keys())
+    yield from (each for batch in batches for each in batch.warnings)
+    yield from doubtful.values()
 
 
 def _interfaces(flow: _Flow) -> FrozenSet[str]:

@@ -56,6 +56,6 @@ def examine(node: ExaminedNode) -> Iterator[Finding]:
             yield warning("failback of " + group, decision["reason"], BY_HAND + group)
         # Skip a node that is healthy again: the health service may take some seconds to notice.
         elif decision.get("is_stuck") and (
-            node.unserved or node.closed_ports or missed_change(node.mover, node.config)
+            node.unserved or node.firewall_losses or missed_change(node.mover, node.config)
         ):
             yield defect(decision["kind"], f"{group} stays on this node: {decision['reason']}", BY_HAND + group)

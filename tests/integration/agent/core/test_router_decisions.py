@@ -19,7 +19,7 @@ from cloudvip.base.clock import Deadline
 from cloudvip.base.state import State
 from cloudvip.core.mover import Mover
 from cloudvip.core.router.watch import repair
-from cloudvip.report.doctor import SERVING
+from cloudvip.report.doctor import FIREWALL, SERVING, forwarding
 from cloudvip.report.doctor.node import ExaminedNode
 from cloudvip.report.verdict import NodeVerdict
 
@@ -33,7 +33,8 @@ mover.clock.sleep = lambda _: None
 if action == "repair":
     repair(mover)
 node = ExaminedNode(mover, mover.config(), Deadline(mover.clock, math.inf))
-verdict = NodeVerdict([finding for step in SERVING for finding in step(node)])
+steps = *SERVING, *FIREWALL, forwarding.examine_networks
+verdict = NodeVerdict([finding for step in steps for finding in step(node)])
 warnings = [[each.text, each.remedy] for each in verdict.findings if each.level.value == "warning"]
 print(json.dumps({"fit": verdict.would_take_over, "unserved": sorted(node.unserved), "warnings": warnings}))
 """

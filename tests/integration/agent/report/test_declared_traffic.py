@@ -2,85 +2,25 @@
 """The verdict on a node whose real firewall concerns what the inventory declares."""
 
 import json
-import math
 
 import pytest
-from cloudvip.base.clock import Deadline
 from cloudvip.base.findings import Level
 from cloudvip.base.fitness import DEGRADED
-from cloudvip.base.state import State
-from cloudvip.core.mover import Mover
-from cloudvip.engines.registry import ENGINES
 from cloudvip.policy.decision import accepts
-from cloudvip.policy.fitness import fitness_of, probe
 from cloudvip.report.doctor import forwarding, ports, routed_traffic
-from cloudvip.report.doctor.node import ExaminedNode
 from cloudvip.report.sockets import sockets
 
-from lab.fabric import ns
-from tests.integration.roles.firewall.hosts import ADDRESSES, MAC, NODE, PEER, STRANGER, VIP, Host
+from tests.integration.agent.report.standby import OTHER, SHOP, VIPS, node
+from tests.integration.roles.firewall.hosts import ADDRESSES, PEER
 
 pytestmark = pytest.mark.root
-SHOP, OTHER = ADDRESSES[VIP][0], "198.51.100.50"
-VIPS = {
-    "main": {"name": "shop", "address": SHOP, "interface": "near", "primary": ADDRESSES[NODE][0], "mac": MAC + "1"},
-    "plain": {"name": "other", "address": OTHER, "interface": "far", "primary": "198.51.100.1", "mac": MAC + "3"},
-}
-SETUP = f"""
-ip address delete {SHOP}/24 dev near; ip route add default via {ADDRESSES[STRANGER][0]}
-ip link add docker0 type veth peer name container; ip address add 172.17.0.1/16 dev docker0
-ip link set docker0 up; ip link set container up
-ipset create empty hash:ip; ipset create named hash:ip; ipset add named 10.1.2.3
-"""
+__all__ = ["node"]
 SSHGUARD = """
 table ip sshguard {
     set attackers { type ipv4_addr; flags interval; }
     chain blacklist { type filter hook input priority -10; ip saddr @attackers drop; }
 }
 """
-
-
-class Standby:
-    """A node that holds no VIP."""
-
-    def __init__(self, host, directory):
-        self.host = host
-        self._file = directory / "config.json"
-        self.mover = Mover(str(self._file), State(str(directory / "run")), checks_file=str(directory / "checks.json"))
-
-    def configure(self, site=(), **settings):
-        groups = {name: {"revision": "r1", "vips": [{**vip, "prefix": 24}]} for name, vip in VIPS.items()}
-        addresses = {name: ADDRESSES[name][0] for name in (NODE, PEER)}
-        config = {"version": 1, "cloud": "none", "node": NODE, "groups": groups}
-        self._file.write_text(json.dumps({**config, "site": {"addresses": addresses, **dict(site)}, **settings}))
-
-    def declare(self, *declared, source="10.0.0.0/8", **site):
-        entries = [{"address": SHOP, "protocol": "tcp", "ports": each, "source": source} for each in declared]
-        self.configure({"ports": entries, **site})
-
-    def load(self, *lines):
-        """Load these lines of iptables-save. What no rule accepts for the node is dropped."""
-        text = "\n".join(["*filter", ":INPUT DROP [0:0]", *lines, "COMMIT", ""])
-        self.host.run("iptables-restore", stdin=text.replace("\n*", "\nCOMMIT\n*"))
-
-    def examined(self, step):
-        """Return the results of one of doctor's steps, and the VIPs that it has found unserved."""
-        with ns.enter(f"{self.host.name}-node"):
-            node = ExaminedNode(self.mover, self.mover.config(), Deadline(self.mover.clock, math.inf))
-            node.interfaces = self.mover.netdev.read()
-            found = step(node)
-            return found if isinstance(found, dict) else list(found), node.unserved
-
-    def findings(self, step=ports.examine_clients):
-        return [each for each in self.examined(step)[0] if each.kind or each.level is not Level.OK]
-
-
-@pytest.fixture
-def node(tmp_path, monkeypatch):
-    monkeypatch.setattr("cloudvip.core.node.DURABLE_DIRECTORY", str(tmp_path / "durable"))
-    with Host(tmp_path / "host", "none").make() as host:
-        host.run("sh", "-ec", SETUP)
-        yield Standby(host, tmp_path)
 
 
 def accept(declared, source="10.0.0.0/8", address=SHOP):
@@ -130,9 +70,7 @@ def test_a_declared_port_is_a_failure_only_if_the_firewall_closes_it_to_all_of_i
 def test_a_group_moves_only_to_a_node_whose_firewall_closes_no_more_of_its_ports(node):
     def fitness(*opened):
         node.load(*map(accept, opened))
-        config = node.mover.config()
-        with ns.enter(f"{node.host.name}-node"):
-            return fitness_of(node.mover, config, ENGINES["pacemaker"], probe(node.mover, config))
+        return node.fitness()
 
     node.declare("80", "443")
     none, only_80, only_443, both = (fitness(*opened)["main"] for opened in ([], [80], [443], [80, 443]))
@@ -142,14 +80,27 @@ def test_a_group_moves_only_to_a_node_whose_firewall_closes_no_more_of_its_ports
     assert accepts(only_80, only_80)
     assert not accepts(none, only_80)
     assert not accepts(only_443, only_80)
+    assert [bool(each.grave_defects) for each in (none, only_80, both)] == [True, False, False]
 
 
-def test_a_copy_that_cannot_be_made_leaves_the_ports_untested_and_is_no_failure(node, monkeypatch):
-    monkeypatch.setattr("cloudvip.base.netcopy.trial._NEW_NETWORK_NAMESPACE", -1)
-    node.declare("80")
-    node.load()
+@pytest.mark.parametrize(
+    ("lines", "kind"),
+    [
+        (["-A INPUT -s 10.1.2.3/32 -j DROP", accept("22")], "defect"),
+        (["-A INPUT -p tcp --dport 22 -m set --match-set named src -j REJECT", accept("22")], "defect"),
+        (["-A INPUT -p tcp --dport 22 -j DROP", accept("22")], "unserved"),
+        (["-A INPUT -m set ! --match-set empty src -j DROP", accept("22")], "unserved"),
+        ([], "unserved"),
+    ],
+)
+def test_a_ban_of_a_vips_only_client_is_a_warning_and_no_reason_to_leave(node, lines, kind):
+    node.declare("22", source="10.1.2.3/32")
+    node.load(*lines)
 
-    assert [(each.kind, each.level) for each in node.findings()] == [("untested", Level.OK)]
+    fitness = node.fitness()["main"]
+
+    assert [each.kind for each in node.findings()] == [kind]
+    assert (bool(fitness.defects), bool(fitness.grave_defects)) == (True, kind == "unserved")
 
 
 @pytest.mark.parametrize(
@@ -242,7 +193,7 @@ def test_a_routed_subnet_is_unserved_if_the_firewall_has_only_the_old_name_of_it
     stateful = "-A FORWARD -m conntrack --ctstate ESTABLISHED -j ACCEPT"
     node.load(":FORWARD DROP [0:0]", stateful, *(f"-A FORWARD -o {each} -j ACCEPT" for each in zone))
 
-    (finding,), unserved = node.examined(forwarding.examine)
+    (finding,), unserved = node.examined(forwarding.examine_interfaces)
 
     assert (finding.level, unserved) == ((Level.FAILURE, {OTHER}) if fails else (Level.OK, set()))
     assert ("knows the interface as far" in finding.text) is fails
@@ -260,6 +211,6 @@ def test_an_interface_in_no_firewalld_zone_fails_only_if_the_playbook_manages_fi
     node.host.run("nft", f"table inet firewalld {{ chain f {{ type filter hook forward priority 0; {rules} }}; }}")
     monkeypatch.setattr(routed_traffic, "_FIREWALLD_POLICY", str(tmp_path if is_managed else tmp_path / "missing"))
 
-    (finding,), unserved = node.examined(forwarding.examine)
+    (finding,), unserved = node.examined(forwarding.examine_interfaces)
 
     assert ("far, which is in no zone" in finding.text, bool(unserved)) == (fails, fails)

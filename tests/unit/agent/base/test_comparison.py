@@ -8,6 +8,8 @@ from cloudvip.base.fitness import (
     CHECKED,
     CHECKING,
     CLAIM_FAILED,
+    CLOSES_PORTS,
+    DROPS_ROUTED,
     MAY_BE_OFF,
     NO_API,
     NO_FORWARDING,
@@ -21,12 +23,13 @@ from cloudvip.base.fitness import (
     UNCERTAIN,
     UNFIT,
     UNSYNCED,
+    UNTRIED,
     Fitness,
     losses_of,
 )
 
 A, B = BOTH = ("10.0.0.4", "10.0.1.4")
-PORT = "port tcp/80"
+PORT, FLOW = "port tcp/80", "flow tcp/80"
 
 
 def losing(cause, *addresses, **fields):
@@ -47,6 +50,7 @@ TABLE = {
     "closes a port of the failed VIP": (losing(PORT, B), True, True, True),
     "cannot forward the served VIP": (losing(NO_FORWARDING, A), False, True, True),
     "closes a port of the served VIP": (losing(PORT, A), False, True, True),
+    "cannot try its firewall": (Fitness((UNTRIED,)), True, True, True),
     "is out of date": (Fitness((STALE, OLDER)), False, True, True),
     "is silent, and was out of date": (SILENT_PEER.with_flaw(OLDER), False, True, True),
     "cannot reach the API": (Fitness((NO_API,), check=CHECKED), False, True, True),
@@ -106,9 +110,39 @@ def test_a_try_that_has_cost_the_clients_a_vip_is_given_back_although_it_has_bro
 
 
 def test_a_move_that_brings_no_vip_back_is_voluntary():
-    holders = WITHOUT_B, losing(PORT, B), losing(NO_FORWARDING, B)
+    holders = WITHOUT_B, losing(CLOSES_PORTS, B), losing(NO_FORWARDING, B)
 
     assert [compared(holder, n2=Fitness()).is_voluntary for holder in holders] == [False, True, True]
+
+
+@pytest.mark.parametrize(
+    ("holder", "peer", "moves"),
+    [
+        (losing(PORT, B), Fitness(), False),
+        (losing(FLOW, B), Fitness(), False),
+        (losing(CLOSES_PORTS, B), Fitness(), True),
+        (losing(CLOSES_PORTS, B), losing(PORT, B), True),
+        (losing(CLOSES_PORTS, B), losing(PORT, A), False),
+        (losing(CLOSES_PORTS, B), losing(FLOW, B), False),
+        (losing(CLOSES_PORTS, B), Fitness((UNTRIED,)), False),
+        (losing(DROPS_ROUTED, B), Fitness(), True),
+        (losing(DROPS_ROUTED, B), losing(FLOW, B), True),
+        (losing(DROPS_ROUTED, B), losing(PORT, B), False),
+        (losing(DROPS_ROUTED, B), losing(NO_FORWARDING, B), False),
+        (losing(DROPS_ROUTED, B), Fitness((UNTRIED,)), False),
+        (losing(NO_FORWARDING, B), losing(DROPS_ROUTED, B), False),
+        (losing(NO_FORWARDING, B), Fitness((UNTRIED,)), True),
+        (losing(PORT, A), WITHOUT_B._replace(flaws=(UNTRIED,), has_just_left=True), False),
+    ],
+)
+def test_a_firewall_moves_a_group_only_by_a_total_loss_and_only_to_a_peer_that_has_tried_its_own(holder, peer, moves):
+    assert bool(compared(holder, n2=peer).targets) is moves
+
+
+def test_an_untried_firewall_ranks_after_a_closed_port_and_before_a_total_loss():
+    peers = {"n2": losing(DROPS_ROUTED, A), "n3": Fitness((UNTRIED,)), "n4": losing(PORT, A), "n5": Fitness()}
+
+    assert compared(WITHOUT_BOTH, **peers).targets == ["n5", "n4", "n3", "n2"]
 
 
 def test_peers_with_defects_come_last_and_those_that_have_tried_most_recently_after_them():

@@ -10,6 +10,8 @@ CHECK, DEAD, SPLIT = "fails its check", "is off", "is cut off from its peers"
 API_SLOW, DELETED = "gets each answer late", "has lost the cloud's object of"
 # The subject of these is a VIP's address.
 CLOSED_PORT, NO_FORWARDING, UNASSIGNED = "closes the port of", "forwards nothing for", "has lost the assignment of"
+# CLOSED_PORT spares the VIP's other declared ports, and this does not.
+CLOSED_PORTS = "closes all ports of"
 # The change has added the VIP that is the subject. Without a subject, it has changed the customers.
 MISSED, BROKEN_SERVICE = "has missed a change", "cannot run its services"
 LINKS, OF_API = (MISSING, NO_CARRIER), (API_DOWN, API_HANGS, API_LOSES, API_SLOW)
@@ -18,6 +20,8 @@ NO_HEALTH, FROZEN_HEALTH, SLOW_HEALTH = (f"has a {each} health service" for each
 FULL, READ_ONLY, DAMAGED, KEEPS_RUN = "has a full /run", "has a read-only /run", "finds in its files", "keeps /run"
 COMMAND, CLOCK, OLD_FAILURE = "cannot run", "has a clock that is off by", "has once failed to start its services"
 FINDING, FLAW = "has doctor's finding", "has the flaw"
+# The subject says how the copy of the network fails.
+NO_COPY, COPY_FAILURES = "cannot try its firewall:", ("error", "timeout", "hang", "crash")
 SILENT = (NO_HEALTH, FROZEN_HEALTH, SLOW_HEALTH)
 _SUBJECTS = {
     DAMAGED: ("", "{", "[1]"),
@@ -27,7 +31,8 @@ _SUBJECTS = {
 }
 _DEFECTS = (*SILENT, NO_HEALTH, FULL, FULL, READ_ONLY, KEEPS_RUN, CLOCK, CLOCK, OLD_FAILURE, *_SUBJECTS, *_SUBJECTS)
 # Defects that cost some clients while their node has the VIP.
-COSTLY = (CLOSED_PORT, NO_FORWARDING, MISSED)
+_DRAWN_COSTLY = (CLOSED_PORT, NO_FORWARDING, MISSED)
+COSTLY = (*_DRAWN_COSTLY, CLOSED_PORTS)
 # The clients of each VIP: of one port that a firewall may close, of the other ports, and of the networks behind it.
 OF_PORT, OF_OTHER_PORTS, ROUTED = CLIENTS = "the clients of the port", "the other clients", "the customers"
 # The interface that carries the heartbeat and the calls of the API.
@@ -46,7 +51,7 @@ class Fault(NamedTuple):
     """subject: an interface or a VIP's address.
 
     status: the cloud's answer (with 404, it refuses reads too), a clock's error or the API's delay in seconds, or 1 if
-    a command hangs.
+    a command hangs, or if a firewall closes ports without a change of its rules.
     """
 
     kind: str
@@ -119,7 +124,13 @@ def draw(seed):
     defects = tuple(_defect(rng, nodes, times) for _ in range(rng.choice((0, 1, 1, 2, 3))))
     for _ in range(rng.choice((0, 0, 1, 1, 2))):
         defects += _costly_defects(rng, nodes, vips, times)
-    return Case(nodes, vips, faults, served, cloud, defects, rng.choice((1, 5, 20)))
+    start_seconds = rng.choice((1, 5, 20))
+    if rng.random() < 0.3:
+        defects = tuple(each._replace(kind=CLOSED_PORTS) if each.kind == CLOSED_PORT else each for each in defects)
+    if rng.random() < 0.15:
+        chosen = rng.choice((nodes[:1], nodes[1:], nodes[1:2], nodes))
+        defects += (Fault(NO_COPY, chosen, EARLIER, math.inf, rng.choice(COPY_FAILURES)),)
+    return Case(nodes, vips, faults, served, cloud, defects, start_seconds)
 
 
 def _split_with_a_death(rng, nodes, since):
@@ -130,7 +141,7 @@ def _split_with_a_death(rng, nodes, since):
 
 
 def _costly_defects(rng, nodes, vips, times):
-    kind, target = rng.choice(COSTLY), rng.choice(vips)
+    kind, target = rng.choice(_DRAWN_COSTLY), rng.choice(vips)
     standbys = rng.choice((nodes[1:], nodes[1:2], nodes[-1:]))
     until = rng.choice((math.inf, math.inf, rng.choice(times) + 1))
     if kind != MISSED:

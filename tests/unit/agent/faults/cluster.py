@@ -16,7 +16,7 @@ from cloudvip.report import doctor
 
 from tests.unit.agent.faults.cases import CHECK, CLIENTS, DEAD, MISSED, OF_OTHER_PORTS, ROUTED, SPLIT, UNASSIGNED
 from tests.unit.agent.faults.disk import os_module
-from tests.unit.agent.faults.machinery import HEALTH, Machinery
+from tests.unit.agent.faults.machinery import HEALTH, CopyCrashError, Machinery
 from tests.unit.agent.faults.network import Cloud, PlainNetwork
 from tests.unit.agent.faults.node import Node, netlink_module
 from tests.unit.agent.supervision.simulation import Condition, Simulation
@@ -71,7 +71,8 @@ class Cluster:
         self._configs = configs = {node: parse(node.config(), "config.json") for node in self.nodes}
         threading, jitter = SimpleNamespace(Condition=lambda: Condition(simulation)), random.Random(0)
         serving = doctor.links.examine, self.machinery.examine
-        steps = *serving, vars(doctor)["_checks"], doctor.cloud.examine, doctor.claims.examine
+        trying = (self.machinery.try_firewall,)
+        steps = *serving, *trying, vars(doctor)["_checks"], doctor.cloud.examine, doctor.claims.examine
         decoded, read = {}, RecordFile.read
 
         def read_once(file):
@@ -114,9 +115,12 @@ class Cluster:
             "policy.health._configure_interfaces": lambda _: None,
             "policy.health.os": SimpleNamespace(stat=lambda _: SimpleNamespace(st_mtime_ns=configs[current()])),
             "policy.health.Upkeep": lambda *_: SimpleNamespace(step=lambda *_: None),
+            "policy.firewall_watch.FIREWALL": trying,
+            "policy.firewall_watch.declaring_groups": lambda config: set(config.groups),
             "policy.fitness.SERVING": serving,
             "policy.health.active_engine": lambda _: ENGINES[self.engine.name],
             "policy.health_loop.is_playbook_running": lambda _: False,
+            "report.doctor.FIREWALL": trying,
             "report.doctor._STEPS": steps,
             "report.doctor.links.sysctl": lambda _: "",
             "report.status.service_states": lambda *_: {},
@@ -125,8 +129,14 @@ class Cluster:
             self.patch(name, fake)
 
     def _start_thread(self, work, on_crash=None):
+        def run():
+            try:
+                work()
+            except CopyCrashError:
+                on_crash("unexpected CopyCrashError")
+
         is_vital = on_crash and self.simulation.process.unit
-        return self.current().spawn(partial(self.machinery.supervise, work) if is_vital else work, is_thread=True)
+        return self.current().spawn(partial(self.machinery.supervise, run) if is_vital else run, is_thread=True)
 
     def _run_checks(self, checks, _seconds=None):
         return {check.name: "connection refused" for check in checks if self.current().has(CHECK)}

@@ -4,11 +4,12 @@ import random
 from types import SimpleNamespace
 
 from cloudvip.base.findings import defect, failure
-from cloudvip.base.fitness import Loss
+from cloudvip.base.fitness import CLOSES_PORTS, Loss
 from cloudvip.base.netdev import NetdevError
 from cloudvip.base.process import ProcessError, TimedOutError
 from cloudvip.core.evidence import OF_SERVICE, record_evidence
 from cloudvip.policy import fitness, health
+from cloudvip.report.doctor import firewall
 from cloudvip.report.verdict import UNKNOWN, UNSERVED
 
 from tests.unit.agent.faults import cases
@@ -18,10 +19,16 @@ HEALTH = "health"
 _RESTART, _WATCHDOG, _SLOW = {HEALTH: 2, "vrrp": 0.1}, 60, 3
 
 
+class CopyCrashError(Exception):
+    """An exception that the health service's trial does not expect."""
+
+
 class Machinery:
     def __init__(self, cluster):
         self._cluster, self._simulation, self._mains = cluster, cluster.simulation, {}
         self._random, self._fitness_of = random.Random(0), fitness.fitness_of
+        # The closed ports that each node's stored result has, although its rules have not changed.
+        self._noticed = set()
         clock = SimpleNamespace(time=self._wall_clock, monotonic=self._simulation.monotonic)
         clock.sleep, clock.clock_gettime = self._simulation.sleep, self._simulation.clock_gettime
         cluster.patch("base.clock.time", clock)
@@ -97,14 +104,38 @@ class Machinery:
             yield defect("something", "is not as it should be", "repair it")
         if node.has(cases.FINDING, subject="timeout"):
             yield failure("something", "does not answer", "wait")._replace(kind=UNKNOWN)
-        for name, group in examined.config.groups.items():
-            for vip in group.vips:
-                if node.has(cases.CLOSED_PORT, subject=vip.address):
-                    examined.closed_ports.add(Loss(vip.address, "port 443"))
-                    closed = failure("firewall", f"closes port 443 of {vip.address}", "open it")
-                    yield closed._replace(kind=UNSERVED, groups=(name,))
-                if node.has(cases.NO_FORWARDING, subject=vip.address):
-                    yield examined.cannot_serve([vip], failure("routing", "lacks a route", "add it"))
+        for vip in examined.vips:
+            if node.has(cases.NO_FORWARDING, subject=vip.address):
+                yield examined.cannot_serve([vip], failure("routing", "lacks a route", "add it"))
+
+    def try_firewall(self, examined):
+        """The step of doctor that uses a copy of the network."""
+        node = self._cluster.current()
+        broken = next(filter(None, (node.has(cases.NO_COPY, subject=how) for how in cases.COPY_FAILURES)), None)
+        if broken:
+            yield self._fail_to_copy(examined, broken)
+            return
+        for vip in examined.vips:
+            fault = node.has(cases.CLOSED_PORTS, subject=vip.address) or node.has(
+                cases.CLOSED_PORT, subject=vip.address
+            )
+            if fault and (examined.tries_afresh or not fault.status):
+                self._noticed.add((node, fault))
+            if (node, fault) in self._noticed:
+                causes = ("port 443", CLOSES_PORTS) if fault.kind == cases.CLOSED_PORTS else ("port 443",)
+                losses = tuple(Loss(vip.address, cause) for cause in causes)
+                closed = failure("firewall", f"closes port 443 of {vip.address}", "open it")
+                yield closed._replace(kind=UNSERVED, groups=examined.groups_of([vip.address]), losses=losses)
+
+    def _fail_to_copy(self, examined, fault):
+        is_health_service = self._simulation.process.unit == HEALTH
+        if fault.subject == "crash" and is_health_service:
+            raise CopyCrashError
+        while fault.subject == "hang" and is_health_service and fault in self._cluster.faults:
+            self._simulation.sleep(firewall.SECONDS)
+        if fault.subject == "timeout":
+            self._simulation.sleep(examined.at_most(firewall.SECONDS))
+        return firewall.not_tried("ports", fault.subject, examined.config.groups)
 
     def _fitness(self, *arguments):
         node = self._cluster.current()

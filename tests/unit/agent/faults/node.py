@@ -139,7 +139,7 @@ class Node(Log):
         """Return whether the node's firewall, forwarding and customers' rules let these clients of a VIP pass."""
         if clients == cases.ROUTED:
             return not (self.has(cases.NO_FORWARDING, subject=vip.address) or self.has(cases.MISSED))
-        return clients != cases.OF_PORT or not self.has(cases.CLOSED_PORT, subject=vip.address)
+        return clients != cases.OF_PORT or not self.has(cases.CLOSED_PORT, cases.CLOSED_PORTS, subject=vip.address)
 
     def receive(self, is_for, packet):
         for socket in filter(is_for, self.sockets):

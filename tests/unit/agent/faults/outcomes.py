@@ -36,7 +36,7 @@ START_SECONDS, SLOW_SECONDS, TEN_MINUTES = 5, 3, 600
 GRACE = 12
 # The seconds that a question takes if it begins just before a hanging API answers again.
 LONGEST_CALL = 20
-UNKNOWN, REMEMBERED, WORSE = "unknown", "remembered", "WORSE"
+UNKNOWN, REMEMBERED, ALARM, WORSE = "unknown", "remembered", "alarm", "WORSE"
 _IN_MEMORY = "/dev/shm"
 _HEADER = f"""\
 # What clients lose when the holder of a pair fails. `make outcomes` writes this file: see outcomes.py.
@@ -52,6 +52,7 @@ _HEADER = f"""\
 #
 #   {UNKNOWN:10}  no node could know the peer's state before it tried
 #   {REMEMBERED:10}  the same, and the cloud's refusal then counts for ten minutes
+#   {ALARM:10}  one of a VIP's ports is closed, which raises the alarm and moves nothing, as in a plain cluster
 #   {WORSE:10}  there is no such reason
 
 """
@@ -74,6 +75,7 @@ FAILURES = {
     "both links": [_of_holder(cases.NO_CARRIER, each.interface) for each in VIPS],
     "is refused B": [_of_holder(cases.UNASSIGNED, B.address), _of_holder(cases.REFUSED, B.address, 400)],
     "closes B's port": [_of_holder(cases.CLOSED_PORT, B.address)],
+    "closes all of B": [_of_holder(cases.CLOSED_PORTS, B.address)],
     "health check": [_of_holder(cases.CHECK)],
     "power cut": [_of_holder(cases.DEAD)],
 }
@@ -131,11 +133,13 @@ class Row(NamedTuple):
 
     @property
     def excuse(self):
+        if self.failure == "closes B's port":
+            return ALARM
         # A silent peer cannot say whether it reaches the API, and here the holder's own answer would mislead.
         is_api_unknown = self.defect == "is silent" and self.api.startswith("503 to the")
-        # Doctor's failure says that a takeover would fail. That it is wrong here shows only in a try, which a port does
-        # not get.
-        is_false_alarm = self.defect == "fails another step of doctor" and self.failure == "closes B's port"
+        # Doctor's failure says that a takeover would fail. That it is wrong here shows only in a try, which closed
+        # ports do not get.
+        is_false_alarm = self.defect == "fails another step of doctor" and self.failure == "closes all of B"
         return UNKNOWN if is_api_unknown or is_false_alarm else EXCUSES.get(self.defect)
 
     @property
@@ -145,7 +149,7 @@ class Row(NamedTuple):
 
     @property
     def end(self):
-        return FAILURE + WINDOW + TEN_MINUTES * (self.excuse == REMEMBERED)
+        return FAILURE + WINDOW + TEN_MINUTES * (EXCUSES.get(self.defect) == REMEMBERED)
 
     def __str__(self):
         return f"{self.failure:15} | {self.defect:28} | {self.api:17} | {self.service:7}"

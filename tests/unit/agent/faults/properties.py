@@ -231,7 +231,14 @@ def _owed_gain(cluster, holders, standby, gain, served):
     if served and standby.missed_changes() and not all(each.missed_changes() for each in holders):
         return set()
     brings_a_vip_back = any(kind == cases.OF_OTHER_PORTS for _vip, kind in gain)
-    return gain if brings_a_vip_back or _may_give_way(cluster, holders, standby) else set()
+    is_grave = any(kind == cases.ROUTED or _opens_a_vip(cluster, holders, standby, vip) for vip, kind in gain)
+    return gain if brings_a_vip_back or (is_grave and _may_give_way(cluster, holders, standby)) else set()
+
+
+def _opens_a_vip(cluster, holders, standby, vip):
+    """Return whether the holders close all ports of a VIP, and they and the standby can find that out."""
+    is_closed = all(holder.has(cases.CLOSED_PORTS, subject=vip.address) for holder in holders)
+    return is_closed and not _has_defect(cluster, [standby, *holders], 0, [cases.NO_COPY])
 
 
 def _rejoined(cluster, split):
@@ -306,7 +313,7 @@ def _first_fault(cluster):
     fault, nodes = cluster.case.faults[0], cluster.nodes
     if _has_defect(cluster, nodes, fault.since - 30, [COMMAND], "ip"):
         return
-    is_hidden = _has_defect(cluster, nodes, 0, _HIDING)
+    is_hidden = _has_defect(cluster, nodes, 0, (*_HIDING, cases.NO_COPY))
     for kind, seconds in failover(cluster):
         if seconds > 1.1 * FAILOVERS[cluster.engine.name][kind] + _QUESTION * (kind == "link") + _ASKING * is_hidden:
             yield f"Fast: the failover has taken {seconds:.2f} s"
