@@ -44,30 +44,27 @@ def _untried(config: Config, cause: str) -> Probe:
 class FirewallWatch:
     """Tries the firewall in a thread, because the health service must notice a lost link while a copy is slow.
 
-    result: that of the latest trial, as of the last step(). on_news: called in that thread if a step() is due.
+    result: that of the latest trial, as of the last collect(). is_awaited: it precedes a request with `is_awaited`.
+    on_result: called in that thread when a trial ends while a result is awaited.
     """
 
-    def __init__(self, mover: Mover, config: Config, on_news: Callable[[], None]) -> None:
+    def __init__(self, mover: Mover, config: Config, on_result: Callable[[], None]) -> None:
         self._mover = mover
         self._config = config
-        self._on_news = on_news
+        self._on_result = on_result
         self._has_work = bool(declaring_groups(config))
         self.result = _untried(config, "its first trial has not ended")
+        self.is_awaited = False
         self._limit = Deadline(mover.clock, math.inf)
         # The requests are numbered. These are the latest one, and the latest with `afresh` and with `is_awaited`.
         self._requested = self._afresh = self._awaited = 0
-        # The latest request for which a trial has begun, and the latest that `result` answers.
-        self._begun = self._answered = 0
-        # The thread replaces this as a whole: the last request that its trial answers, and the result.
+        # The latest request for which a trial has begun.
+        self._begun = 0
+        # The thread replaces this as a whole: the latest request that its trial answers, and the result.
         self._finished: Tuple[int, Probe] = (0, self.result)
 
-    @property
-    def is_awaited(self) -> bool:
-        """True until `result` is that of a trial that has begun after the latest request with `is_awaited`."""
-        return self._answered < self._awaited
-
     def request(self, afresh: bool, is_awaited: bool) -> None:
-        """Ask for another trial. afresh: even if the rules have not changed since the last one."""
+        """Ask for a trial that begins now, or after the present one. afresh: even if the rules have not changed."""
         if not self._has_work:
             return
         self._requested += 1
@@ -75,18 +72,23 @@ class FirewallWatch:
             self._afresh = self._requested
         if is_awaited:
             self._awaited = self._requested
+        self._begin_if_due()
 
-    def step(self) -> None:
-        """Collect the latest result, and begin a trial if one is requested."""
-        self._answered, self.result = self._finished
-        is_busy = self._answered < self._begun
-        if is_busy and self._limit.remaining() <= 0:
-            self._answered = self._requested
+    def collect(self) -> None:
+        """Update `result` and `is_awaited`."""
+        answered, self.result = self._finished
+        if answered < self._begun and self._limit.remaining() <= 0:
+            answered = self._requested
             self.result = _untried(self._config, "it takes too long")
-        elif not is_busy and self._begun < self._requested:
-            self._begin(self._requested, afresh=self._begun < self._afresh)
+        self.is_awaited = answered < self._awaited
+        self._begin_if_due()
 
-    def _begin(self, request: int, afresh: bool) -> None:
+    def _begin_if_due(self) -> None:
+        answered, _result = self._finished
+        request = self._requested
+        if answered < self._begun or answered == request:
+            return
+        afresh = answered < self._afresh
         self._begun = request
         self._limit = Deadline(self._mover.clock, _OVERDUE)
         crash.start_thread(
@@ -95,7 +97,6 @@ class FirewallWatch:
         )
 
     def _finish(self, request: int, result: Probe) -> None:
-        is_news = result != self._finished[1]
         self._finished = request, result
-        if is_news or self.is_awaited:
-            self._on_news()
+        if self.is_awaited:
+            self._on_result()

@@ -110,9 +110,16 @@ class HealthLoop:
         pins = merge_pins(mover, self._config.node, (health.pins for health in others.values()))
 
         has_changed |= self._source_check_watch.step(others)
-        has_changed |= self._examine(requests, others, pins)
-        if has_changed or mover.clock.monotonic() >= self._probed_at + self._probe_interval(others):
-            self._probe(others)
+        answered = self._examiner.answered
+        has_check_begun = self._examine(requests, others, pins)
+        has_answered = self._examiner.answered != answered
+        is_due = has_changed or mover.clock.monotonic() >= self._probed_at + self._probe_interval(others)
+        if is_due or has_check_begun or has_answered:
+            # A quota or the time of day changes what a firewall does, without a change of its rules.
+            is_decisive = has_answered or any(loss.is_by_firewall for loss in self._reasons_to_leave(others))
+            self._firewall.request(afresh=is_decisive, is_awaited=has_check_begun or has_answered)
+            self._probed = probe(mover, self._config)
+            self._probed_at = mover.clock.monotonic()
         self._collect_results()
 
         own = self._refreshed(others)._replace(
@@ -133,7 +140,7 @@ class HealthLoop:
             self._exchange.interrupt.wake()
 
     def _examine(self, requests: Set[str], others: Mapping[str, HealthMessage], pins: Mapping[str, Pin]) -> bool:
-        """Go on with the takeover check and the runs of doctor. Return whether a peer now needs a fresh probe."""
+        """Go on with the takeover check and the runs of doctor. Return whether that check has just begun."""
         check = self._takeover_check
         examiner = self._examiner
         for_doctor = {token for token in requests if not token.startswith(TAKEOVER_CHECK)}
@@ -142,12 +149,8 @@ class HealthLoop:
 
         unpinned = {group for health in others.values() for group in health.held if not pins.get(group, Pin()).node}
         awaits_failback = not unpinned.isdisjoint(self._preferring)
-        answered = examiner.answered
         examiner.step(for_doctor | self._shared_requests(others), awaits_group=awaits_failback or check.needs_doctor)
-        has_answered = examiner.answered != answered
-        if has_begun or has_answered:
-            self._firewall.request(afresh=has_answered, is_awaited=True)
-        return has_begun or has_answered
+        return has_begun
 
     def _shared_requests(self, others: Mapping[str, HealthMessage]) -> Set[str]:
         """Return the requests at which the peers have found a closed flow of a group that should leave this node.
@@ -237,17 +240,9 @@ class HealthLoop:
         fitness = {name: with_losses(each, mover, groups[name], probed) for name, each in message.fitness.items()}
         return message._replace(fitness=fitness)
 
-    def _probe(self, others: Mapping[str, HealthMessage]) -> None:
-        # A quota or the time of day changes a firewall's verdict without a change of its rules.
-        is_decisive = any(loss.is_by_firewall for loss in self._reasons_to_leave(others))
-        self._firewall.request(afresh=is_decisive, is_awaited=False)
-        self._firewall.step()
-        self._probed = probe(self._mover, self._config)
-        self._probed_at = self._mover.clock.monotonic()
-
     def _collect_results(self) -> None:
         before = self._known.failures
-        self._firewall.step()
+        self._firewall.collect()
         self._known = self._probed.plus(self._firewall.result).plus(self._examiner.closed_flows)
         failures = self._known.failures
         if failures and failures != before:

@@ -116,6 +116,7 @@ class Cluster:
             "policy.health.os": SimpleNamespace(stat=lambda _: SimpleNamespace(st_mtime_ns=configs[current()])),
             "policy.health.Upkeep": lambda *_: SimpleNamespace(step=lambda *_: None),
             "policy.firewall_watch.FIREWALL": trying,
+            "policy.firewall_watch.try_firewall": self.machinery.try_in_no_time,
             "policy.firewall_watch.declaring_groups": lambda config: set(config.groups),
             "policy.fitness.SERVING": serving,
             "policy.health.active_engine": lambda _: ENGINES[self.engine.name],

@@ -1,8 +1,10 @@
 """The agent's services under systemd, and the defects that break only them, or only show in doctor's findings."""
 
+import math
 import random
 from types import SimpleNamespace
 
+from cloudvip.base.clock import Deadline
 from cloudvip.base.findings import defect, failure
 from cloudvip.base.fitness import CLOSES_PORTS, Loss
 from cloudvip.base.netdev import NetdevError
@@ -10,6 +12,7 @@ from cloudvip.base.process import ProcessError, TimedOutError
 from cloudvip.core.evidence import OF_SERVICE, record_evidence
 from cloudvip.policy import fitness, health
 from cloudvip.report.doctor import firewall
+from cloudvip.report.doctor.node import ExaminedNode
 from cloudvip.report.verdict import UNKNOWN, UNSERVED
 
 from tests.unit.agent.faults import cases
@@ -126,6 +129,12 @@ class Machinery:
                 losses = tuple(Loss(vip.address, cause) for cause in causes)
                 closed = failure("firewall", f"closes port 443 of {vip.address}", "open it")
                 yield closed._replace(kind=UNSERVED, groups=examined.groups_of([vip.address]), losses=losses)
+
+    def try_in_no_time(self, mover, config, afresh):
+        """The health service's trial. Like the other steps of its probe, it takes no time unless it is broken."""
+        examined = ExaminedNode(mover, config, Deadline(mover.clock, math.inf))
+        examined.tries_afresh = afresh
+        return fitness.of_firewall(list(self.try_firewall(examined)))
 
     def _fail_to_copy(self, examined, fault):
         is_health_service = self._simulation.process.unit == HEALTH
