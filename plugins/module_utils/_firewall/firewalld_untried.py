@@ -83,10 +83,10 @@ class FirewalldKeeper:
             yield FORWARD, f"zone {firewalld.common_zone(routed, where)}: forward {between}"
 
     def _has_forwarding_policy(self, routed: Sequence[str], where: Zones) -> bool:
-        if not (self._has_rules(FORWARD_POLICY) and self._wanted.before.forwards_between(self._wanted.interfaces)):
+        policy = self._saved.policies.get(FORWARD_POLICY)
+        if not (policy and policy.rules and self._wanted.before.forwards_between(self._wanted.interfaces)):
             return False
-        zones = self._saved.policies[FORWARD_POLICY].ingress
-        return "ANY" in zones or set(firewalld.zones_of(routed, where)) <= set(zones)
+        return "ANY" in policy.ingress or set(firewalld.zones_of(routed, where)) <= set(policy.ingress)
 
     def _has_forwarding_zone(self, routed: Sequence[str], where: Zones) -> bool:
         needs_nothing = not (self._wanted.yields_forwarding or firewalld.bind(routed, where))

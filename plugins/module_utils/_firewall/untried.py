@@ -16,7 +16,11 @@ from .placement import ChainName, Listing, SpelledRule, WantedRule
 from .trial import RuleText
 
 _CAUSE = "The node's firewall could not be tried on a copy of its network: {}"
-_NOTICE = "Notice: {}\ncloudvip keeps the rules that it has there. Check your bans and limits, and try the clients."
+_NOTICE = "Notice: {}\ncloudvip's rules there are untested. Try the ports as a client, and as a banned one."
+_STILL_AUTO = (
+    " With `cloudvip_forwarding: auto`, the node forwards what it did before. Write `own` if your rules are to say "
+    "what is forwarded, or `routed` for everything between the VIPs' interfaces."
+)
 _FORWARDING = """{}
 cloudvip_forwarding is auto or not set: expected `own` or `routed`, because only a trial shows whether your rules are \
 meant to limit what the node forwards. The firewall was not changed.
@@ -56,7 +60,8 @@ def notice_or_refusal(wanted: Openings, cause: str, additions: Sequence[Addition
     if rules and not wanted.add_untried:
         listed = "\n".join(f"    {rule}" for rule in rules)
         raise UntriedError(_RULES.format(reason, listed, place), rules)
-    return _NOTICE.format(reason)
+    advice = _STILL_AUTO if wanted.forward and wanted.yields_forwarding else ""
+    return _NOTICE.format(reason) + advice
 
 
 def still_named(port: VipPort, wanted: Openings) -> List[VipPort]:

@@ -4,7 +4,8 @@
 from __future__ import annotations
 
 import re
-from itertools import cycle
+import sys
+from itertools import cycle, product
 
 import pytest
 
@@ -21,7 +22,6 @@ from tests.integration.roles.firewall.hosts import (
 from tests.integration.roles.firewall.probes import Probe, passing
 from tests.integration.roles.firewall.test_ban_examples import BANNED, CLIENT, HEARTBEAT, PORT, ROUTER, SERVER, clients
 from tests.integration.roles.firewall.test_placement import AUTO, INWARDS, OUTWARDS
-from tests.unit.interpreter import interpreter
 
 pytestmark = [pytest.mark.root]
 SLOW = pytest.mark.slow
@@ -150,16 +150,14 @@ def without_copy(host, openings, previous=None):
 @pytest.mark.parametrize(("gateway", "cases"), list(injected_cases()), indirect=["gateway"])
 def test_whatever_stops_the_trial_nothing_opens_and_the_cause_is_named(gateway, cases):
     state = gateway.rules(), gateway.files()
-    for step, fault in cases:
+    ways_out = [(SERVER, r"\b443\b.*remove the cause"), (AUTO, "forwarding: own.*forwarding: routed")]
+    for (step, fault), (openings, way_out) in product(cases, ways_out):
         with gateway.running_first(injection(gateway.provider, step, FAULTS[fault])):
-            of_ports = gateway.open(SERVER).get("msg", "")
-            of_forwarding = gateway.open(AUTO).get("msg", "")
+            refusal = gateway.open(openings).get("msg", "")
 
-        case = f"{step} {fault}"
-        assert (clients(gateway), forwarded(gateway)) == ({PEER}, {OUTWARDS}), case
-        assert (gateway.rules(), gateway.files()) == state, case
-        assert re.search(r"(?s)the injected cause.*\b443\b", of_ports), case
-        assert re.search("(?s)the injected cause.*forwarding: own.*forwarding: routed", of_forwarding), case
+        assert (clients(gateway), forwarded(gateway)) == ({PEER}, {OUTWARDS}), f"{step} {fault}"
+        assert re.search(f"(?s)the injected cause.*{way_out}", refusal), f"{step} {fault}"
+    assert (gateway.rules(), gateway.files()) == state
 
 
 @SLOW
@@ -291,7 +289,7 @@ def test_firewalld_puts_no_rule_before_a_ban_if_only_the_second_trial_of_a_run_f
 @pytest.mark.ansible
 @pytest.mark.parametrize("node", ["nftables", "firewalld"], indirect=True)
 def test_the_role_follows_each_remedy_and_check_mode_says_what_the_run_says(node):
-    node.program("confined", f'#!/bin/sh\nexec setpriv --bounding-set=-sys_admin {interpreter()} "$@"\n')
+    node.program("confined", f'#!/bin/sh\nexec setpriv --bounding-set=-sys_admin {sys.executable} "$@"\n')
     vips = [{**vip_on("near"), "ports": [PORT]}, vip_on("far")]
     nodes = {"nodes": [NODE, PEER], "addresses": {NODE: "192.0.2.11", PEER: CLIENT}}
     routed = {**nodes, "forwarding": "routed", "groups": [{"vips": vips}]}
