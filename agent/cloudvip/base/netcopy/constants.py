@@ -11,7 +11,7 @@ import struct
 from typing import Iterator, List, NamedTuple, Sequence
 
 from cloudvip.base.netcopy.messages import as_number, values
-from cloudvip.base.netcopy.sets import NftSet
+from cloudvip.base.netcopy.sets import NftSet, fields_of
 from cloudvip.base.netcopy.snapshot import Snapshot
 from cloudvip.base.netcopy.tables import Expression
 
@@ -21,9 +21,8 @@ _TRANSPORT_HEADER = 2
 _ADDRESS_AT = {12: 4, 16: 4, 8: 16, 24: 16}
 # The keys of `ct` for ports and addresses.
 _OF_CONNECTION = (8, 9, 11, 12, 19, 20, 21, 22)
-# The lengths of nft's types ipv4_addr, ipv6_addr and inet_service, and of ifname and ether_addr.
+# The lengths of nft's types ipv4_addr, ipv6_addr and inet_service.
 _WANTED_TYPES = {7: 4, 8: 16, 13: 2}
-_LONG_TYPES = {41: 16, 9: 6}
 
 
 class Constants(NamedTuple):
@@ -76,15 +75,9 @@ def _compared(load: Expression, value: bytes) -> Iterator[bytes]:
 
 def of_set(nft_set: NftSet) -> Iterator[bytes]:
     """Yield the packed addresses and ports in a set."""
-    # The type of a concatenation has six bits for each field, and each field is padded to four bytes.
-    kinds = [kind for shift in (24, 18, 12, 6, 0) for kind in [nft_set.key_type >> shift & 0x3F] if kind]
+    fields = [field for field in fields_of(nft_set.key_type) if field.kind in _WANTED_TYPES]
     for key in nft_set.named():
-        offset = 0
-        for kind in kinds:
-            length = {**_WANTED_TYPES, **_LONG_TYPES}.get(kind, 4)
-            if kind in _WANTED_TYPES:
-                yield key[offset : offset + length]
-            offset += length + 3 & ~3
+        yield from (key[field.offset : field.offset + _WANTED_TYPES[field.kind]] for field in fields)
 
 
 def _of_text(saved: str) -> Iterator[bytes]:

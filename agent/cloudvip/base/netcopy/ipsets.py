@@ -5,9 +5,10 @@ The numbers are those of the kernel's ip_set.h.
 """
 
 import itertools
+import os
 import socket
 import struct
-from typing import Collection, Container, Dict, Iterator, List, NamedTuple, Optional, Sequence
+from typing import Collection, Container, Dict, Iterable, Iterator, List, NamedTuple, Optional, Sequence
 
 from cloudvip.base.netcopy import messages
 from cloudvip.base.netcopy.messages import (
@@ -15,7 +16,6 @@ from cloudvip.base.netcopy.messages import (
     NESTED,
     NETFILTER,
     CopyError,
-    Request,
     as_name,
     attribute,
     entries,
@@ -46,6 +46,8 @@ _VERSION = 6
 _BEGINNING = bytes((socket.AF_INET, 0, 0, 0)) + attribute(1, bytes((_VERSION,)))
 _OF_ADDRESSES = ("hash:ip", "hash:net")
 _MOST = 50000
+# The error IPSET_ERR_EXIST.
+_NO_MEMBER = 4103
 # The socket option SO_IP_SET, and its question for a set's index.
 _OPTION = 83
 _GET_BY_NAME = 6
@@ -61,6 +63,9 @@ class IpSet(NamedTuple):
     elements: Optional[List[bytes]]
     examples: Sequence[bytes] = ()
 
+    def __str__(self) -> str:
+        return f"the ipset {as_name(values(self.key[4:])[_NAME])}"
+
     def with_small_content(self) -> "IpSet":
         if not self.address_length:
             return self
@@ -73,6 +78,8 @@ class IpSet(NamedTuple):
     def members(self, addresses: Collection[bytes]) -> Dict[bytes, bytes]:
         asked = [each for each in addresses if len(each) == self.address_length]
         errors, _answers = messages.send(NETFILTER, [(_TEST, 0, self.key + _data(_address(each))) for each in asked])
+        for number in set(errors.values()) - {_NO_MEMBER}:
+            raise OSError(number, os.strerror(number))
         return {each: b"" for index, each in enumerate(asked) if index not in errors}
 
     def named(self) -> Iterator[bytes]:
@@ -100,19 +107,26 @@ def read() -> List[IpSet]:
     return found
 
 
-def requests(ipsets: Sequence[IpSet], members: Members) -> List[Request]:
-    """Return the requests that make the sets. Each gets the first free index, so the gaps between them are filled."""
+def make(ipsets: Sequence[IpSet], members: Members) -> None:
+    """Make the sets. Each gets the first free index, so the gaps between them are filled. Raises CopyError."""
     by_number = {each.number: each for each in ipsets}
-    made: List[Request] = []
     for number in range(max(by_number, default=-1) + 1):
-        filler = _BEGINNING + messages.name(_NAME, f"cloudvip-gap-{number}") + ipsets[0].definition
-        made.append(
-            (_CREATE, 0, by_number[number].key + by_number[number].definition if number in by_number else filler)
-        )
+        filler = ipsets[0]._replace(key=_BEGINNING + messages.name(_NAME, f"cloudvip-gap-{number}"))
+        made = by_number.get(number, filler)
+        messages.create(NETFILTER, [(_CREATE, 0, made.key + made.definition)], str(made))
     for each in ipsets:
-        elements = map(_address, members[each.key]) if each.elements is None else each.elements
-        made += [(_ADD, 0, each.key + _data(element)) for element in elements]
-    return made
+        _add(each, each.elements or ())
+    add_members(ipsets, members)
+
+
+def add_members(ipsets: Sequence[IpSet], members: Members) -> None:
+    """Add members to the copies of the large sets. Raises CopyError."""
+    for each in ipsets:
+        _add(each, map(_address, members.get(each.key, ())))
+
+
+def _add(ipset: IpSet, elements: Iterable[bytes]) -> None:
+    messages.create(NETFILTER, [(_ADD, 0, ipset.key + _data(each)) for each in elements], str(ipset))
 
 
 def _elements(key: bytes, most: int) -> List[bytes]:

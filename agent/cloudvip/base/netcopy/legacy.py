@@ -7,6 +7,7 @@ import socket
 from typing import Dict, Iterator, NamedTuple, Optional, Sequence, Tuple
 
 from cloudvip.base import process
+from cloudvip.base.netcopy import messages
 from cloudvip.base.netcopy.fates import FirewallRule
 
 # By family: the program, and the kernel's list of the tables in use.
@@ -42,9 +43,10 @@ def read(families: Sequence[int]) -> Dict[str, str]:
 
 
 def make(saved: Dict[str, str]) -> None:
-    """Raises ProcessError."""
+    """Raises CopyError."""
     for program, text in saved.items():
-        process.run([program + "-restore"], text.encode("utf-8", "surrogateescape"))
+        with messages.step(f"copy the rules of {program}"):
+            process.run([program + "-restore"], text.encode("utf-8", "surrogateescape"))
 
 
 class Counters:

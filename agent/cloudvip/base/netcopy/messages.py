@@ -5,7 +5,10 @@ import contextlib
 import os
 import socket
 import struct
-from typing import Container, Dict, Iterable, Iterator, List, Sequence, Tuple
+from typing import Callable, Container, Dict, Iterable, Iterator, List, Optional, Sequence, Tuple
+
+from cloudvip.base import crash
+from cloudvip.base.process import ProcessError
 
 ROUTE = 0
 NETFILTER = 12
@@ -23,6 +26,8 @@ _ATTRIBUTE = struct.Struct("=HH")
 # The socket options SO_SNDBUFFORCE and SO_RCVBUFFORCE, and their bytes.
 _BUFFER_OPTIONS = (32, 33)
 _BUFFER = 64 << 20
+# The level and the name of the socket option NETLINK_GET_STRICT_CHK.
+_STRICT_OPTION = (270, 12)
 _SECONDS = 10.0
 
 # A message's type, flags and body.
@@ -31,6 +36,21 @@ Request = Tuple[int, int, bytes]
 
 class CopyError(Exception):
     """The copy cannot be made, so nothing is known."""
+
+
+@contextlib.contextmanager
+def step(what: str) -> Iterator[None]:
+    """Turn any exception into a CopyError that names its cause. what: words that continue "cannot"."""
+    try:
+        yield
+    except CopyError:
+        raise
+    except OSError as error:
+        raise CopyError(f"cannot {what}: {error.strerror or 'the kernel does not answer'}") from error
+    except ProcessError as error:
+        raise CopyError(f"cannot {what}: {error}") from error
+    except Exception as error:
+        raise CopyError(f"cannot {what}: {crash.report(error)}") from error
 
 
 def attribute(kind: int, value: bytes) -> bytes:
@@ -87,9 +107,15 @@ def split(data: bytes) -> Iterator[Tuple[int, int, bytes]]:
         offset += length + 3 & ~3
 
 
-def dump(protocol: int, kind: int, body: bytes) -> Iterator[bytes]:
-    """Yield the bodies of a listing. The kernel makes it only as far as it is read. Raises OSError."""
+def dump(protocol: int, kind: int, body: bytes, is_filtered: bool = False) -> Iterator[bytes]:
+    """Yield the bodies of a listing. The kernel makes it only as far as it is read. Raises OSError.
+
+    is_filtered: the request's attributes select routes, if the kernel can do that.
+    """
     with _open(protocol) as channel:
+        if is_filtered:
+            with contextlib.suppress(OSError):
+                channel.setsockopt(*_STRICT_OPTION, 1)
         channel.send(_encode([(kind, _DUMP, body)]))
         while True:
             for answer_kind, _sequence, answer in split(channel.recv(1 << 16)):
@@ -118,11 +144,18 @@ def send(protocol: int, requests: Sequence[Request]) -> Tuple[Dict[int, int], Di
     return errors, answers
 
 
-def create(protocol: int, requests: Sequence[Request], what: str) -> None:
-    """Send requests that all have to succeed. Raises CopyError and OSError."""
-    errors, _answers = send(protocol, requests)
-    if errors:
-        raise CopyError(f"the kernel does not accept a copy of {what}: {os.strerror(errors[min(errors)])}")
+def create(
+    protocol: int, requests: Sequence[Request], what: str, part_of: Optional[Callable[[int], str]] = None
+) -> None:
+    """Send requests that all have to succeed. Raises CopyError.
+
+    what: the thing that they copy. part_of: returns a closer name for a request, by its index.
+    """
+    with step(f"copy {what}"):
+        errors, _answers = send(protocol, requests)
+        if errors:
+            first = min(errors)
+            raise CopyError(f"cannot copy {part_of(first) if part_of else what}: {os.strerror(errors[first])}")
 
 
 def pending(channel: socket.socket) -> List[bytes]:

@@ -1,27 +1,28 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Read the node's interfaces, addresses, routes and routing rules, and make them again in the copy.
 
-Each interface becomes one end of a veth pair, with the original's name, index, address and MTU. Packets are sent and
-received at the far end. The numbers are those of the kernel's rtnetlink.h, if_link.h and if_addr.h.
+Each interface becomes one end of a veth pair, with the original's name, address and MTU, and if possible its index.
+Packets are sent and received at the far end. The numbers are those of the kernel's rtnetlink.h, if_link.h and
+if_addr.h.
 """
 
 import contextlib
-import itertools
+import errno
+import os
 import socket
 import struct
 import time
-from typing import Dict, Iterable, Iterator, List, Mapping, NamedTuple, Sequence, Tuple
+from typing import Collection, Dict, Iterable, Iterator, List, Mapping, NamedTuple, Sequence
 
-from cloudvip.base.netcopy import messages
-from cloudvip.base.netcopy.messages import APPEND, CREATE, ROUTE, CopyError, Request, attribute, only, values
+from cloudvip.base.netcopy import messages, routes
+from cloudvip.base.netcopy.messages import CREATE, ROUTE, CopyError, Request, attribute, only, values
 from cloudvip.base.netcopy.packets import family_of, packed
+from cloudvip.base.netcopy.routes import LargeTable
 
 _NEW_LINK = 16
 _GET_LINK = 18
 _NEW_ADDRESS = 20
 _GET_ADDRESS = 22
-_NEW_ROUTE = 24
-_GET_ROUTE = 26
 _NEW_RULE = 32
 _DELETE_RULE = 33
 _GET_RULE = 34
@@ -45,33 +46,14 @@ _BROADCAST = 4
 _ADDRESS_FLAGS = 8
 _NO_DUPLICATE_CHECK = 0x2
 _NO_PREFIX_ROUTE = 0x200
-# struct rtmsg: the family, the prefix length, the table, the protocol, the scope, the type and the flags.
-_ROUTE = struct.Struct("=BBxxBBBBI")
-_DESTINATION = 1
-_SOURCE = 2
-_OUTGOING = 4
-_GATEWAY = 5
-_PREFERRED_SOURCE = 7
-# With the metric, the MTU, several next hops, the table, and a next hop of the other family.
-_OF_ROUTE = (_DESTINATION, _SOURCE, _OUTGOING, _GATEWAY, 6, _PREFERRED_SOURCE, 8, 9, 15, 18)
-_MAIN_TABLE = 254
-_LOCAL_TABLE = 255
-_BY_KERNEL = 2
-_BY_HAND = 4
-_UNICAST = 1
-_REPLACE = 0x100
-_ON_LINK = 0x4
-_CACHED = 0x200
-_MOST_ROUTES = 100000
+# What is added to an index that the copy has already, and to that of a far end. No rule names such an index.
+_MOVED = 1 << 29
+_FAR = 1 << 30
 _WAIT_SECONDS = 0.001
 _MOST_WAITS = 10000
 # The settings of each interface that decide about a packet.
 _SETTINGS = ("forwarding", "rp_filter", "accept_local", "route_localnet", "src_valid_mark")
 _IPV6_FORWARDING = "ipv6/conf/all/forwarding"
-
-
-class TooManyRoutesError(CopyError):
-    """The node has more routes than a copy takes."""
 
 
 class Device(NamedTuple):
@@ -87,13 +69,17 @@ class Device(NamedTuple):
 
 
 class Network(NamedTuple):
-    """addresses, routes, rules: the bodies of the requests that make them. settings: by path below /proc/sys/net."""
+    """addresses, routes, rules: the bodies of the requests that make them. settings: by path below /proc/sys/net.
+
+    routes: those of the small routing tables.
+    """
 
     links: List[Device]
     addresses: List[bytes]
     routes: List[bytes]
     rules: List[bytes]
     settings: Dict[str, str]
+    large_tables: Sequence[LargeTable] = ()
 
     def with_addresses(self, interfaces: Mapping[str, str]) -> "Network":
         """Return the network with these addresses on these interfaces, wherever they are now."""
@@ -119,18 +105,18 @@ class Network(NamedTuple):
         forwarding = dict.fromkeys(("ipv4/conf/all/forwarding", _IPV6_FORWARDING), "1")
         unchecked = {f"ipv4/conf/{name}/rp_filter": "0" for name in ("all", *(link.name for link in self.links))}
         # A new namespace inherits these settings, and only a change of `all` reaches the interfaces.
-        return self._replace(routes=[], rules=[], settings={"ipv4/ip_forward": "0", **forwarding, **unchecked})
+        settings = {"ipv4/ip_forward": "0", **forwarding, **unchecked}
+        return self._replace(routes=[], rules=[], settings=settings, large_tables=())
+
+    def with_routes_to(self, addresses: Collection[bytes]) -> "Network":
+        """Return the network with the routes that lookups in its large tables find. Raises CopyError."""
+        found = (each for table in self.large_tables for each in table.look_up(addresses).values())
+        return self._replace(routes=[*self.routes, *(route for each in found for route in each)])
 
     def without_unused_links(self) -> "Network":
         """Return the network without the interfaces that have neither an address nor a route, and their settings."""
-        addressed = {_ADDRESS.unpack_from(body)[-1] for body in self.addresses}
-        # Searching the bytes is quicker than parsing thousands of routes. A false match only keeps an interface.
-        routes = b"".join(self.routes)
-        unused = {
-            link.name
-            for link in self.links
-            if link.number not in addressed and attribute(_OUTGOING, struct.pack("=I", link.number)) not in routes
-        }
+        used = {_ADDRESS.unpack_from(body)[-1] for body in self.addresses} | set(routes.interfaces_of(self.routes))
+        unused = {link.name for link in self.links if link.number not in used}
         return self._replace(
             links=[link for link in self.links if link.name not in unused],
             settings={path: value for path, value in self.settings.items() if path.split("/")[-2] not in unused},
@@ -145,8 +131,7 @@ class Network(NamedTuple):
 
     @property
     def own_addresses(self) -> List[str]:
-        found = [(body[0], values(body[_ADDRESS.size :])) for body in self.addresses]
-        return [socket.inet_ntop(family, each.get(_LOCAL) or each[_PEER]) for family, each in found]
+        return [socket.inet_ntop(body[0], _own(body)) for body in self.addresses]
 
     @property
     def subnets(self) -> List[str]:
@@ -163,67 +148,65 @@ class Route(NamedTuple):
 
 
 def read(families: Sequence[int]) -> Network:
-    """Return the network of the calling thread. Raises CopyError and OSError."""
-    links = list(_links())
+    """Return the network of the calling thread. Raises CopyError."""
+    with messages.step("read the interfaces"):
+        links = list(_links())
+        paths = [f"ipv4/conf/{name}/{each}" for name in ("all", *(link.name for link in links)) for each in _SETTINGS]
+        settings = {path: _read_setting(path) for path in (*paths, _IPV6_FORWARDING)}
     numbers = {link.number for link in links} | {_LOOPBACK}
-    addresses = []
+    all_addresses: List[bytes] = []
+    all_rules: List[bytes] = []
+    all_routes: List[bytes] = []
+    large_tables: List[LargeTable] = []
     for family in families:
-        listed = list(messages.dump(ROUTE, _GET_ADDRESS, _ADDRESS.pack(family, 0, 0, 0, 0)))
-        # The kernel puts a new IPv6 address first, and `redirect` and `masquerade` choose by that order.
-        for body in reversed(listed) if family == socket.AF_INET6 else listed:
-            found, length, _flags, scope, number = _ADDRESS.unpack_from(body)
-            if number in numbers and found == family:
-                kept = only(body[_ADDRESS.size :], (_PEER, _LOCAL, _BROADCAST))
-                addresses.append(_address(family, length, scope, number, kept))
-    routes = [route for family in families for route in _routes(family)]
-    rules = [
-        body for family in families for body in messages.dump(ROUTE, _GET_RULE, _header(family)) if body[0] == family
-    ]
-    paths = [f"ipv4/conf/{name}/{each}" for name in ("all", *(link.name for link in links)) for each in _SETTINGS]
-    settings = {path: _read_setting(path) for path in (*paths, _IPV6_FORWARDING)}
-    return Network(links, addresses, routes, rules, settings)
+        with messages.step("read the addresses"):
+            addresses = list(_addresses(family, numbers))
+        with messages.step("read the routes"):
+            rules = [body for body in messages.dump(ROUTE, _GET_RULE, routes.header(family)) if body[0] == family]
+            small, large = routes.read(
+                family, rules, {_own(body): _ADDRESS.unpack_from(body)[-1] for body in addresses}
+            )
+        all_addresses += addresses
+        all_rules += rules
+        all_routes += small
+        large_tables += large
+    return Network(links, all_addresses, all_routes, all_rules, settings, large_tables)
 
 
-def make(network: Network, families: Sequence[int]) -> None:
-    """Make a network in the calling thread's namespace, which has to be a new one. Raises CopyError and OSError."""
-    write_setting("ipv6/conf/default/disable_ipv6", "0" if socket.AF_INET6 in families else "1")
-    first_free = max((link.number for link in network.links), default=_LOOPBACK) + 1
-    requests = [(_NEW_LINK, 0, _LINK.pack(_LOOPBACK, _UP, _UP))]
-    for far_number, link in enumerate(network.links, first_free):
-        requests += _pair(link, far_number)
-    messages.create(ROUTE, requests, "the interfaces")
+def make(network: Network, families: Sequence[int]) -> Dict[int, int]:
+    """Make a network in the calling thread's namespace, which has to be a new one. Raises CopyError.
+
+    Return the indexes of its interfaces, by those on the node.
+    """
+    with messages.step("copy the interfaces"):
+        write_setting("ipv6/conf/default/disable_ipv6", "0" if socket.AF_INET6 in families else "1")
+        numbers = _make_links(network.links)
     for path, value in network.settings.items():
-        write_setting(path, value)
-
-    # The loopback interface has some of these already, and a route may lead through an interface that is not copied.
-    messages.send(ROUTE, [(_NEW_ADDRESS, CREATE, body) for body in network.addresses])
-    if socket.AF_INET6 in families:
-        _await_ipv6_addresses()
-    messages.send(ROUTE, [(_NEW_ROUTE, CREATE | APPEND, body) for body in network.routes])
+        with messages.step(f"copy the setting net/{path}"):
+            write_setting(path, value)
+    with messages.step("copy the addresses"):
+        _make_addresses(network, numbers)
+        if socket.AF_INET6 in families:
+            _await_ipv6_addresses()
+    routes.make(network.routes, numbers)
     if network.rules:
-        # A namespace begins with up to three rules of each family.
-        messages.send(ROUTE, [(_DELETE_RULE, 0, _header(family)) for family in families] * 3)
+        with messages.step("copy the routing rules"):
+            # A namespace begins with up to three rules of each family.
+            messages.send(ROUTE, [(_DELETE_RULE, 0, routes.header(family)) for family in families] * 3)
         messages.create(ROUTE, [(_NEW_RULE, CREATE, body) for body in network.rules], "the routing rules")
+    return numbers
 
 
 def route_through(address: str, link: Device) -> None:
     """Make an interface of the copy the way to an address. Raises CopyError and OSError."""
-    header = _ROUTE.pack(family_of(address), 8 * len(packed(address)), _MAIN_TABLE, _BY_HAND, 0, _UNICAST, 0)
-    body = header + attribute(_DESTINATION, packed(address)) + attribute(_OUTGOING, struct.pack("=I", link.number))
-    messages.create(ROUTE, [(_NEW_ROUTE, CREATE | _REPLACE, body)], "a route")
+    routes.lead_through(packed(address), socket.if_nametoindex(link.name))
 
 
 def look_up(network: Network, destination: str, source: str = "") -> Route:
     """Return the route of the node's own packet, or an empty one. source: one of its addresses. Raises OSError."""
-    family = family_of(destination)
-    question = _header(family, 8 * len(packed(destination))) + attribute(_DESTINATION, packed(destination))
-    if source:
-        question = question[:2] + question[1:2] + question[3:] + attribute(_SOURCE, packed(source))
-    _errors, answers = messages.send(ROUTE, [(_GET_ROUTE, 0, question)])
-    found = values(answers[0][_ROUTE.size :]) if answers else {}
-    names = {struct.pack("=I", link.number): link.name for link in network.links}
-    addresses = (socket.inet_ntop(family, found[key]) if key in found else "" for key in (_GATEWAY, _PREFERRED_SOURCE))
-    return Route(names.get(found.get(_OUTGOING, b""), ""), *addresses)
+    found = Route(*routes.of_own_packet(packed(destination), packed(source) if source else b""))
+    is_copied = any(link.name == found.interface for link in network.links)
+    return found if is_copied else found._replace(interface="")
 
 
 def write_setting(path: str, value: str) -> None:
@@ -236,10 +219,6 @@ def _read_setting(path: str) -> str:
     with contextlib.suppress(FileNotFoundError), open("/proc/sys/net/" + path, encoding="ascii") as stream:
         return stream.read().strip()
     return "0"
-
-
-def _header(family: int, length: int = 0) -> bytes:
-    return _ROUTE.pack(family, length, 0, 0, 0, 0, 0)
 
 
 def _links() -> Iterator[Device]:
@@ -259,16 +238,58 @@ def _made_up_mac(number: int) -> bytes:
     return struct.pack("!HI", 0x200, number)
 
 
-def _pair(link: Device, far_number: int) -> List[Request]:
+def _addresses(family: int, numbers: Collection[int]) -> Iterator[bytes]:
+    listed = list(messages.dump(ROUTE, _GET_ADDRESS, _ADDRESS.pack(family, 0, 0, 0, 0)))
+    # The kernel puts a new IPv6 address first, and `redirect` and `masquerade` choose by that order.
+    for body in reversed(listed) if family == socket.AF_INET6 else listed:
+        found, length, _flags, scope, number = _ADDRESS.unpack_from(body)
+        if number in numbers and found == family:
+            yield _address(family, length, scope, number, only(body[_ADDRESS.size :], (_PEER, _LOCAL, _BROADCAST)))
+
+
+def _own(address: bytes) -> bytes:
+    found = values(address[_ADDRESS.size :])
+    return found.get(_LOCAL) or found[_PEER]
+
+
+def _make_links(links: Sequence[Device]) -> Dict[int, int]:
+    """Make the interfaces, and return their indexes by those on the node."""
+    # Each loaded module of a tunnel puts a fallback device into a new namespace. It can only be renamed.
+    fallbacks = {number: name for number, name in socket.if_nameindex() if number != _LOOPBACK}
+    numbers = {link.number: link.number + _MOVED if link.number in fallbacks else link.number for link in links}
+    named = [("lo", (_NEW_LINK, 0, _LINK.pack(_LOOPBACK, _UP, _UP)))]
+    for number, name in fallbacks.items():
+        named.append((name, (_NEW_LINK, 0, _LINK.pack(number, 0, 0) + messages.name(_NAME, f"cvunused{number}"))))
+    for link in links:
+        named += ((link.name, request) for request in _pair(link, numbers[link.number]))
+    requests = [request for _name, request in named]
+    messages.create(ROUTE, requests, "the interfaces", lambda index: f"the interface {named[index][0]} as a veth pair")
+    return {_LOOPBACK: _LOOPBACK, **numbers}
+
+
+def _make_addresses(network: Network, numbers: Mapping[int, int]) -> None:
+    requests = []
+    for body in network.addresses:
+        *fields, number = _ADDRESS.unpack_from(body)
+        requests.append((_NEW_ADDRESS, CREATE, _ADDRESS.pack(*fields, numbers[number]) + body[_ADDRESS.size :]))
+    errors, _answers = messages.send(ROUTE, requests)
+    for index, error in errors.items():
+        # An interface gets some of its addresses when it comes up.
+        if error != errno.EEXIST:
+            raise CopyError(f"cannot copy the address {network.subnets[index]}: {os.strerror(error)}")
+
+
+def _pair(link: Device, number: int) -> List[Request]:
+    far_number = link.number + _FAR
     mtu = attribute(_MTU, struct.pack("=I", link.mtu))
     far = _LINK.pack(far_number, _NO_ARP, _NO_ARP) + messages.name(_NAME, link.far_end) + mtu
     kind = attribute(_LINK_INFO, messages.name(1, "veth") + attribute(2, attribute(1, far)))
     near = messages.name(_NAME, link.name) + attribute(_MAC, link.mac) + attribute(_GROUP, link.group) + mtu + kind
     # Without ARP, no neighbour is needed. The near end comes up last, so that it can send at once.
     return [
-        (_NEW_LINK, CREATE, _LINK.pack(link.number, _NO_ARP, _NO_ARP) + near),
+        (_NEW_LINK, CREATE, _LINK.pack(number, _NO_ARP, _NO_ARP) + near),
         (_NEW_LINK, 0, _LINK.pack(far_number, _UP, _UP)),
-        (_NEW_LINK, 0, _LINK.pack(link.number, _UP, _UP)),
+        (_NEW_LINK, 0, _LINK.pack(number, _UP, _UP)),
     ]
 
 
@@ -280,27 +301,9 @@ def _address(family: int, length: int, scope: int, number: int, attributes: byte
 def _await_ipv6_addresses() -> None:
     """Wait until the IPv6 addresses that we have added have their local routes, which come a moment later."""
     listed = messages.dump(ROUTE, _GET_ADDRESS, _ADDRESS.pack(socket.AF_INET6, 0, 0, 0, 0))
-    ours = (values(body[_ADDRESS.size :]) for body in listed if body[2] & _NO_DUPLICATE_CHECK)
-    added = {each.get(_LOCAL) or each[_PEER] for each in ours}
+    added = {_own(body) for body in listed if body[2] & _NO_DUPLICATE_CHECK}
     for _attempt in range(_MOST_WAITS):
-        routes = messages.dump(ROUTE, _GET_ROUTE, _header(socket.AF_INET6))
-        if added <= {values(body[_ROUTE.size :]).get(_DESTINATION) for body in routes}:
+        if added <= set(routes.local_addresses(socket.AF_INET6)):
             return
         time.sleep(_WAIT_SECONDS)
     raise CopyError("the kernel does not activate the IPv6 addresses of the copy")
-
-
-def _routes(family: int) -> List[bytes]:
-    """Return the routes of all tables, those to the links first, because the others need them."""
-    listed = list(itertools.islice(messages.dump(ROUTE, _GET_ROUTE, _header(family)), _MOST_ROUTES + 1))
-    if len(listed) > _MOST_ROUTES:
-        raise TooManyRoutesError(f"the node has more than {_MOST_ROUTES:,} routes")
-    found: List[Tuple[bool, bytes]] = []
-    for body in listed:
-        of_family, _length, table, protocol, _scope, _kind, flags = _ROUTE.unpack_from(body)
-        if of_family == family and not flags & _CACHED and (table, protocol) != (_LOCAL_TABLE, _BY_KERNEL):
-            kept = {kind: value for kind, value in values(body[_ROUTE.size :]).items() if kind in _OF_ROUTE}
-            header = body[: _ROUTE.size - 4] + struct.pack("=I", flags & _ON_LINK)
-            is_direct = _OUTGOING in kept and _GATEWAY not in kept
-            found.append((is_direct, header + b"".join(itertools.starmap(attribute, kept.items()))))
-    return [route for _is_direct, route in sorted(found, key=lambda each: not each[0])]

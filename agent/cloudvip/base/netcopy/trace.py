@@ -8,11 +8,10 @@ from typing import Dict, FrozenSet, Iterable, List, NamedTuple, Optional, Sequen
 from cloudvip.base import process
 from cloudvip.base.netcopy import legacy, messages, tables
 from cloudvip.base.netcopy.fates import FirewallRule, Leg
-from cloudvip.base.netcopy.messages import NETFILTER, CopyError, as_name, as_number, values
+from cloudvip.base.netcopy.messages import CopyError, as_name, as_number, values
 from cloudvip.base.netcopy.tables import Expression, NftRule, Table
 from cloudvip.base.nftables import list_foreign_table, listed_rule
 
-_TRACE_GROUP = 1 << 8
 _TABLE = 1
 _CHAIN = 2
 _HANDLE = 3
@@ -88,9 +87,7 @@ class Tracer:
         self._channel: Optional[socket.socket] = None
         if copied:
             tables.make(tables.tracing(), {}, ())
-            self._channel = stack.enter_context(socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, NETFILTER))
-            messages.enlarge(self._channel)
-            self._channel.bind((0, _TRACE_GROUP))
+            self._channel = tables.open_trace(stack)
 
     def follow(self, leg: Leg, names_accepts: bool) -> Leg:
         """Return `leg`, the way of the packet that was just sent, with the rule that has dropped the packet, if any.
@@ -103,7 +100,8 @@ class Tracer:
         events = self._events(received)
         if names_accepts:
             ends = (end for end, each in enumerate(events, 1) if each.verdict == _ACCEPT and each.handle)
-            leg = leg._replace(accepted_by=tuple(self._rule(events[:end]) for end in ends))
+            # A packet that learning.py has stopped has passed its first rules twice.
+            leg = leg._replace(accepted_by=tuple(dict.fromkeys(self._rule(events[:end]) for end in ends)))
         if leg.arrival:
             return leg
         for end, event in enumerate(events, 1):

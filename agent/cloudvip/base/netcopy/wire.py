@@ -9,6 +9,8 @@ from typing import Dict, Optional, Sequence, Tuple
 
 from cloudvip.base.netcopy import packets
 from cloudvip.base.netcopy.fates import NODE, Arrival
+from cloudvip.base.netcopy.learning import Learner
+from cloudvip.base.netcopy.messages import CopyError
 from cloudvip.base.netcopy.network import Device, write_setting
 from cloudvip.base.netcopy.packets import Packet, packed
 
@@ -22,10 +24,12 @@ _SOL_PACKET = 263
 _BYPASS_QUEUE = 20
 _IP_PKTINFO = 8
 _SECONDS = 5.0
+# How often a packet is sent at most. A load balancer may give it another address each time.
+_MOST_ATTEMPTS = 2000
 
 
 class Wire:
-    """The sockets of the calling thread's namespace. The methods raise OSError."""
+    """The sockets of the calling thread's namespace. The methods raise CopyError and OSError."""
 
     def __init__(self, links: Sequence[Device], stack: contextlib.ExitStack) -> None:
         self._stack = stack
@@ -37,6 +41,7 @@ class Wire:
         self._sender.setsockopt(_SOL_PACKET, _BYPASS_QUEUE, 1)
         self._markers = self._socket(socket.AF_PACKET, socket.SOCK_DGRAM, socket.htons(_MARKER))
         self._markers.settimeout(_SECONDS)
+        self._learner = Learner(stack)
         # See packets.py.
         write_setting("netfilter/nf_conntrack_checksum", "0")
         # On one CPU, all packets pass one queue in their order.
@@ -44,6 +49,13 @@ class Wire:
 
     def send(self, packet: Packet, place: str, tag: int) -> Optional[Arrival]:
         """Let a packet arrive on an interface, or send it from the NODE. Return None if it comes out nowhere."""
+        for _attempt in range(_MOST_ATTEMPTS):
+            arrival = self._send_once(packet, place, tag)
+            if not self._learner.learn(packet, tag):
+                return arrival
+        raise CopyError(f"NAT gives each packet from {packet.source} to {packet.destination} a new address")
+
+    def _send_once(self, packet: Packet, place: str, tag: int) -> Optional[Arrival]:
         delivered = self._raw_socket(packet.family, packet.number)
         data = packets.encode(packet, tag)
         if place == NODE:

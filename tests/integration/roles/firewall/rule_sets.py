@@ -20,6 +20,29 @@ HOOKS = tuple(_TARGETS)
 # A client that an accepting rule leaves out, and a port at which a rule admits only three connections.
 EXCEPTED = ADDRESSES[STRANGER][0]
 LIMITED = 444
+# Rules that store the indexes of interfaces, in each way that nft has. Each drops other probes.
+BY_INDEX = """table inet by_index {
+    set links { type iface_index; elements = { far }; }
+    set ranges { type ipv4_addr . iface_index; flags interval; elements = { 192.0.2.96/28 . near }; }
+    chain refuse { drop; }
+    chain arriving {
+        type filter hook prerouting priority 0;
+        udp dport 5406 meta nfproto ipv6 fib daddr oif far drop
+    }
+    chain input {
+        type filter hook input priority 0;
+        iif near tcp dport 445 drop
+        iif != near tcp dport 8443 drop
+        iif @links udp dport 53 drop
+        ip saddr . iif @ranges tcp dport 443 drop
+    }
+    chain forward {
+        type filter hook forward priority 0;
+        tcp dport 443 oif vmap { near : jump refuse, far : accept }
+        ip6 daddr . oif . tcp dport { 2001:db8:0:2::2 . far . 445 } drop
+    }
+}
+"""
 
 
 def filters_output(seed: int, is_open: bool) -> bool:
@@ -134,6 +157,24 @@ _NFT = {
     "by jump": ["jump {}"],
     "by goto": ["goto {}"],
 }
+_OBJECTS = {
+    "counter total": "packets 0 bytes 0",
+    "quota spent": "over 1 mbytes used 1 mbytes",
+    "quota left": "over 900 mbytes used 1 mbytes",
+    "limit flood": "rate over 9000/second burst 9000 packets",
+    "ct helper transfer": 'type "ftp" protocol tcp',
+}
+# The rules with a quota that is used up are bans.
+_WITH_OBJECTS = [
+    'counter name "total"',
+    'counter name tcp dport map { 443 : "total", 445 : "total" }',
+    f'ip saddr {EXCEPTED} quota name "spent" drop',
+    'quota name "left" drop',
+    "tcp dport 8443 quota over 1 mbytes used 1 mbytes drop",
+    "tcp dport 8443 quota until 1 mbytes used 1 mbytes accept",
+    'limit name "flood" drop',
+    'tcp dport 21 ct helper set "transfer"',
+]
 
 
 def nftables(seed: int, is_open: bool) -> dict[str, str]:
@@ -162,7 +203,8 @@ def nftables(seed: int, is_open: bool) -> dict[str, str]:
     chains, bases = {"refuse": ["counter", "reject"]}, {}
     for hook in HOOKS:
         chain = draw_chain(random, hook)
-        chains |= _assemble(hook, chain, _NFT, write, is_open)
+        with_objects = Random(f"objects {seed} {hook}").sample(_WITH_OBJECTS, 2)
+        chains |= _assemble(hook, chain, _NFT | {"start": [*_NFT["start"], *with_objects]}, write, is_open)
         policy = "drop" if (random.random() < 0.5 or chain.ending == "policy") and not is_open else "accept"
         bases[hook] = f"type filter hook {hook} priority 0; policy {policy};"
     if filters_output(seed, is_open):
@@ -171,11 +213,13 @@ def nftables(seed: int, is_open: bool) -> dict[str, str]:
     layout = random.choice(["blocks", "blocks", "one line", "commands", "included"])
     if layout == "commands":
         lines = ["add table inet own", *(f"add set inet own {name} {{ {text}; }}" for name, text in sets.items())]
+        lines += ["add {} inet own {} {{ {}; }}".format(*name.rsplit(" ", 1), text) for name, text in _OBJECTS.items()]
         lines += [f"add chain inet own {name}" + (f" {{ {bases[name]} }}" if name in bases else "") for name in chains]
         lines += [f"add rule inet own {name} {line}" for name in chains for line in chains[name]]
         return {"nftables.conf": "\n".join(["flush ruleset", *lines, ""])}
     gap = "; " if layout == "one line" else " # a comment with a }\n\t\t"
     body = "".join(f"\tset {name} {{ {text}; }}\n" for name, text in sets.items())
+    body += "".join(f"\t{name} {{ {text}; }}\n" for name, text in _OBJECTS.items())
     body += "".join(
         f"\tchain {name} {{\n\t\t{bases.get(name, '')}\n\t\t{''.join(line + gap for line in lines)}}}\n"
         for name, lines in chains.items()
