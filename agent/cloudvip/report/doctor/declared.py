@@ -42,14 +42,14 @@ def _differences(node: ExaminedNode, record: Dict[str, Any]) -> Iterator[Finding
         for path in declared["files"]:
             # Skip a file that is not in the record, because its role has deleted it on purpose.
             if path in record["files"] or os.path.dirname(path) in record.get("trees", ()):
-                yield from _file(path, record["files"].get(path, {}).get("digests", ()))
+                yield from _file(node, path, record["files"].get(path, {}).get("digests", ()))
         yield from (defect("user " + name, "is missing", PLAYBOOK) for name in declared["users"] if not has_user(name))
         if not (role in ENGINES and is_standby):
             units += declared["units"]
     yield from _units(units) if units else ()
 
 
-def _file(path: str, digests: Sequence[str]) -> Iterator[Finding]:
+def _file(node: ExaminedNode, path: str, digests: Sequence[str]) -> Iterator[Finding]:
     if not os.path.isfile(path):
         yield defect(path, "is missing", PLAYBOOK)
         return
@@ -58,7 +58,7 @@ def _file(path: str, digests: Sequence[str]) -> Iterator[Finding]:
     if digests and hashlib.sha256(content).hexdigest() not in digests:
         yield defect(path, "is not as the playbook has written it", PLAYBOOK)
     elif os.path.basename(os.path.dirname(path)) == "sysctl.d":
-        yield from kernel_settings.differences(path, content.decode("utf-8", "replace"))
+        yield from kernel_settings.differences(path, content.decode("utf-8", "replace"), node.has_routing)
 
 
 def _units(units: Sequence[str]) -> Iterator[Finding]:

@@ -8,7 +8,7 @@ from cloudvip.base.findings import Finding, Level, ok
 from cloudvip.base.fitness import DROPS_ROUTED, Loss
 from cloudvip.base.netdev import NetdevError, name_of, swap_dots_and_slashes, sysctl
 from cloudvip.core.router.settings import Routing, routing_of
-from cloudvip.report.doctor import paths, routed_traffic
+from cloudvip.report.doctor import kernel_settings, paths, routed_traffic
 from cloudvip.report.doctor.node import ExaminedNode
 from cloudvip.report.doctor.routed_traffic import cut_off
 from cloudvip.report.doctor.router import probe_failure
@@ -71,10 +71,12 @@ def _settings(node: ExaminedNode, partners: _Partners) -> Iterator[Finding]:
     off = [name for name in partners if sysctl(f"conf/{name}/forwarding") == "0"]
     if sysctl("ip_forward") != "1":
         text = "is switched off, although the playbook has switched it on"
-        yield cut_off(node, off, text, "sysctl -w net.ipv4.ip_forward=1; grep -rs ip_forward /etc  # who did it?")
+        remedy = kernel_settings.command(["net.ipv4.ip_forward=1"], node.has_routing)
+        yield cut_off(node, off, text, remedy + "; grep -rs ip_forward /etc  # who did it?")
     elif off:
-        settings = " ".join(f"net.ipv4.conf.{swap_dots_and_slashes(name)}.forwarding=1" for name in off)
-        yield cut_off(node, off, f"is switched off on {', '.join(off)}", "sysctl -w " + settings)
+        settings = [f"net.ipv4.conf.{swap_dots_and_slashes(name)}.forwarding=1" for name in off]
+        remedy = kernel_settings.command(settings, node.has_routing)
+        yield cut_off(node, off, f"is switched off on {', '.join(off)}", remedy)
 
 
 def _routing(node: ExaminedNode, routing: Routing, partners: _Partners) -> Iterator[Finding]:

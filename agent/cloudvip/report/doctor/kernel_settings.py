@@ -5,7 +5,7 @@ import fnmatch
 import glob
 import os
 import re
-from typing import Iterator, List, NamedTuple, Optional
+from typing import Iterator, List, NamedTuple, Optional, Sequence
 
 from cloudvip.base.config import read_optional_text
 from cloudvip.base.findings import Finding, defect, warning
@@ -38,24 +38,30 @@ class _Line(NamedTuple):
         return _ALIASES.get(self.key, self.key) == key or (self.path == _LAST and fnmatch.fnmatchcase(key, self.key))
 
 
-def differences(path: str, text: str) -> Iterator[Finding]:
+def command(assignments: Sequence[str], has_routing: bool) -> str:
+    """Return the command that makes these settings. A router may have stopped forwarding because it lacks its table."""
+    opens_router = has_routing and any(each.endswith(("ip_forward=1", "forwarding=1")) for each in assignments)
+    return "cloudvip router apply && " * opens_router + "sysctl -w " + " ".join(assignments)
+
+
+def differences(path: str, text: str, has_routing: bool = False) -> Iterator[Finding]:
     """Report the settings of the file `path` that are not in force, or that another file would override."""
     later = [line for each in _files_after(os.path.basename(path)) for line in _lines(each, read_optional_text(each))]
     for own in _lines(path, text):
         value = read_optional_text(_KERNEL + swap_dots_and_slashes(own.key)).strip()
         last = next((line for line in reversed(later) if line.sets(own.key)), own)
         # Ignore the settings of a missing interface, which links.py reports.
-        finding = _finding(own, value, last) if value else None
+        finding = _finding(own, value, last, has_routing) if value else None
         if finding:
             yield finding
 
 
-def _finding(own: _Line, value: str, last: _Line) -> Optional[Finding]:
+def _finding(own: _Line, value: str, last: _Line, has_routing: bool) -> Optional[Finding]:
     """Judge one setting. value: the kernel's; last: the line that wins when all files are loaded."""
     is_overridden = last.value != own.value
     if value != own.value:
         text = f"is {value} in the kernel, and the playbook has set {own.value}"
-        remedy = f"sysctl -w {own.key}={own.value}"
+        remedy = command([f"{own.key}={own.value}"], has_routing)
         if is_overridden:
             text, remedy = f"{text}; {last} overrides that", f"comment out that line, then: {remedy}"
         return defect(own.key, text, remedy)

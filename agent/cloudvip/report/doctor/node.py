@@ -53,6 +53,11 @@ class ExaminedNode(NodeView):
         self.snapshot: Optional[Snapshot] = None
 
     @property
+    def has_routing(self) -> bool:
+        """True if cloudvip-router.service manages this node's forwarding."""
+        return "routing" in self.config.file.names()
+
+    @property
     def client_interfaces(self) -> Tuple[str, ...]:
         """Return the interfaces through which clients may reach any VIP: those of all VIPs, and the node's first."""
         own = self.config.site.get("addresses", {}).get(self.config.node)

@@ -142,6 +142,15 @@ def test_a_router_whose_whole_interface_cannot_forward_is_unfit_even_if_it_also_
     assert POD_VIP in found["unserved"]
 
 
+def test_the_remedy_for_a_router_that_does_not_forward_opens_it_only_with_its_table(router):
+    router.sh("sysctl -w net.ipv4.ip_forward=0")
+
+    findings = json.loads(router.machines.cloudvip("n1", "doctor", "--json").stdout)
+
+    (remedy,) = (each["remedy"] for each in findings if each["subject"] == "forwarding")
+    assert remedy.startswith("cloudvip router apply && sysctl -w net.ipv4.ip_forward=1")
+
+
 def test_an_ip_rule_that_blackholes_all_traffic_from_an_interface_makes_the_router_unfit(router):
     router.sh(
         "ip route add blackhole default table 9; ip route add 10.1.0.0/28 dev pod table 9; "
