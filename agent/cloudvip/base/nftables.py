@@ -9,6 +9,7 @@ import sys
 from typing import Optional
 
 from cloudvip.base import process
+from cloudvip.base.netcopy import messages
 from cloudvip.base.netlink import NETLINK_NETFILTER, attributes
 from cloudvip.base.process import ProcessError
 
@@ -21,6 +22,12 @@ TERSE = 1 << 11
 _GET_GENERATION = 0xA10
 _NEW_GENERATION = 0xA0F
 _GENERATION_ID = 1
+# The request for rules, and their attributes. An expression has a name and data, and a counter's data has the packets.
+_GET_RULES = 0xA07
+_INET = bytes((1, 0, 0, 0))
+_TABLE, _CHAIN, _EXPRESSIONS = 1, 2, 4
+_NAME, _DATA = 1, 2
+_PACKETS = 2
 _LISTER = """
 import ctypes, sys
 library = ctypes.CDLL("libnftables.so.1")
@@ -97,6 +104,21 @@ def generation() -> Optional[int]:
     if struct.unpack_from("=IH", answer)[1] != _NEW_GENERATION:
         return None
     return int.from_bytes(attributes(answer[20:])[_GENERATION_ID][4:], "big")
+
+
+def counted_packets(inet_table: str, chain: str) -> int:
+    """Return the sum of the counters in a chain's rules. Raises OSError.
+
+    To list one chain, nft would first read all sets of its table.
+    """
+    request = _INET + messages.name(_TABLE, inet_table) + messages.name(_CHAIN, chain)
+    total = 0
+    for rule in messages.dump(NETLINK_NETFILTER, _GET_RULES, request):
+        for _kind, data in messages.entries(messages.values(rule[4:])[_EXPRESSIONS]):
+            expression = messages.values(data)
+            if messages.as_name(expression[_NAME]) == "counter":
+                total += messages.as_number(messages.values(expression[_DATA])[_PACKETS])
+    return total
 
 
 def _run_command(commands: str, flags: int) -> str:

@@ -40,7 +40,7 @@ from cloudvip.core.turns import TURN
 from cloudvip.engines.engine import MAINTENANCE, Engine
 from cloudvip.engines.peers import peers
 from cloudvip.report.connections import connections
-from cloudvip.report.doctor import SERVING
+from cloudvip.report.doctor import SERVING, router
 from cloudvip.report.doctor.generation import OUT_OF_DATE, missed_change
 from cloudvip.report.doctor.node import ExaminedNode
 from cloudvip.report.doctor.services import failed_services
@@ -77,11 +77,15 @@ class Probe(NamedTuple):
         return Probe([*self.reasons, *other.reasons], losses, self.without_link | other.without_link)
 
 
-def probe(mover: Mover, config: Config) -> Probe:
-    """Run the steps of doctor that only query the kernel and the state files. Raises ConfigError."""
+def probe(mover: Mover, config: Config, is_router_intact: bool = False) -> Probe:
+    """Run the steps of doctor that only query the kernel and the state files. Raises ConfigError.
+
+    is_router_intact: skip the router's table and routes, which take long to compare if there are many networks.
+    """
     node = ExaminedNode(mover, config, Deadline(mover.clock, math.inf))
     node.only_failures = True
-    reasons = NodeVerdict([finding for step in SERVING for finding in step(node)]).objections()
+    steps = [step for step in SERVING if not (is_router_intact and step is router.examine)]
+    reasons = NodeVerdict([finding for step in steps for finding in step(node)]).objections()
     # If the interfaces could not be read, the later findings wrongly report them as missing.
     if not node.interfaces:
         return Probe(reasons[:1])

@@ -3,6 +3,7 @@
 
 import contextlib
 import hashlib
+import math
 from typing import Any, Dict, Mapping, Set
 
 from cloudvip.base.clock import Clock, Deadline
@@ -77,7 +78,7 @@ class HealthLoop:
         self._message = HealthMessage(revision_of(config), {}, (), generation_of(config), addresses_of(config))
         # The result of the quick probe, and the same with all that is known of the firewall.
         self._probed = self._known = Probe()
-        self._probed_at = -_PROBE_EVERY
+        self._probed_at = -math.inf
         self._last_choice: Set[str] = set()
         self._preferring = [group for group, node in config.preferred_nodes.items() if node == config.node]
         # The VIPs of the held groups whose failure has made this node request a takeover check.
@@ -113,13 +114,12 @@ class HealthLoop:
         answered = self._examiner.answered
         has_check_begun = self._examine(requests, others, pins)
         has_answered = self._examiner.answered != answered
-        is_due = has_changed or mover.clock.monotonic() >= self._probed_at + self._probe_interval(others)
-        if is_due or has_check_begun or has_answered:
+        is_awaited = has_check_begun or has_answered
+        if has_changed or is_awaited or mover.clock.monotonic() >= self._probed_at + self._probe_interval(others):
             # A quota or the time of day changes what a firewall does, without a change of its rules.
             is_decisive = has_answered or any(loss.is_by_firewall for loss in self._reasons_to_leave(others))
-            self._firewall.request(afresh=is_decisive, is_awaited=has_check_begun or has_answered)
-            self._probed = probe(mover, self._config)
-            self._probed_at = mover.clock.monotonic()
+            self._firewall.request(afresh=is_decisive, is_awaited=is_awaited)
+            self._probe(is_routine=not (has_changed or is_awaited))
         self._collect_results()
 
         own = self._refreshed(others)._replace(
@@ -131,8 +131,8 @@ class HealthLoop:
             pins=pins,
         )
         self._message = own._replace(failing_back=self._placement.step(own, others), moves=budget.moves())
-        is_awaited = self._examiner.is_busy or self._is_check_incomplete()
-        self._publish(others, _SHORT_ROUND if is_awaited else ROUND)
+        is_busy = self._examiner.is_busy or self._is_check_incomplete()
+        self._publish(others, _SHORT_ROUND if is_busy else ROUND)
 
     def _wake(self) -> None:
         """Have the next round begin now. Any thread may call this."""
@@ -239,6 +239,14 @@ class HealthLoop:
         probed = self._known._replace(without_link=without_link(self._config, mover.interfaces()))
         fitness = {name: with_losses(each, mover, groups[name], probed) for name, each in message.fitness.items()}
         return message._replace(fitness=fitness)
+
+    def _probe(self, is_routine: bool) -> None:
+        # The kernel reports each change of the router's table and routes, so without an event they are as they were.
+        events = self._exchange.interrupt
+        gets_events = events is not None and not events.problem
+        was_well = self._probed_at > -math.inf and not self._probed.reasons
+        self._probed = probe(self._mover, self._config, is_router_intact=is_routine and gets_events and was_well)
+        self._probed_at = self._mover.clock.monotonic()
 
     def _collect_results(self) -> None:
         before = self._known.failures

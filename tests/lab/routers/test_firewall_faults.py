@@ -89,7 +89,7 @@ def test_no_planned_move_goes_to_a_large_router_that_forwards_nothing_or_closes_
 
     with cluster.damaged(dropping, DROP, UNDROP), cluster.damaged(closing, closed_port, FORGET_THE_RULE):
         status, output = cluster.command(holder, "cloudvip maintenance on")
-        assert (status, cluster.holder, cluster.moves()) == (1, holder, []), output
+        assert (status, cluster.holder, cluster.moves()) == (4, holder, []), output
         assert "all traffic routed through" in output
         assert f"5666/tcp of `inbound` of c{CUSTOMERS - 1}" in output
 

@@ -3,12 +3,11 @@
 
 import contextlib
 import os
-import re
 import signal
 import sys
 from typing import NoReturn, Tuple
 
-from cloudvip.base import process, systemd
+from cloudvip.base import nftables, process, systemd
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import ConfigError
 from cloudvip.base.netdev import NetdevError, name_of, sysctl
@@ -107,8 +106,8 @@ def _purge_after_drops(mover: Mover, before: int) -> int:
     routing = routing_of(mover.config())
     if not routing.translated:
         return 0
-    listed = process.run(["nft", "list", "chain", *rules.TABLE.split(), "untranslated"])
-    dropped = sum(map(int, re.findall(rb"counter packets (\d+)", listed)))
+    _family, table = rules.TABLE.split()
+    dropped = nftables.counted_packets(table, "untranslated")
     if dropped not in (0, before):
         interfaces = mover.netdev.read()
         names = {name_of(interfaces, vip) for vip in routing.translated}

@@ -11,7 +11,7 @@ from cloudvip.base import nftables
 from cloudvip.base.process import ProcessError
 
 from lab.fabric import ns
-from tests.integration.roles.firewall.hosts import Host
+from tests.integration.roles.firewall.hosts import ADDRESSES, PEER, Host
 
 pytestmark = pytest.mark.root
 TABLE = "table ip t {\nset s { type ipv4_addr; elements = { 192.0.2.1 }; }\nchain c {\nip saddr @s drop\n}\n}"
@@ -39,3 +39,14 @@ def test_the_fallback_to_the_nft_command_gives_the_same_results_as_the_library(t
         patch.setattr("ctypes.CDLL", lambda _: None)
 
         assert answers() == expected
+
+
+def test_the_packets_that_a_chain_has_counted_are_read_without_those_of_other_chains(tmp_path):
+    chain = "chain {} {{ type filter hook output priority 0; udp dport 9 counter; udp dport {{ 9, 10 }} counter; }}"
+    with Host(tmp_path, "none").make() as host, ns.enter(f"{host.name}-node"):
+        host.run("nft", "-f", "-", stdin=f"table inet t {{\n{chain.format('one')}\n{chain.format('other')}\n}}")
+        with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as sender:
+            for port in (9, 10):
+                sender.sendto(b".", (ADDRESSES[PEER][0], port))
+
+        assert [nftables.counted_packets("t", name) for name in ("one", "missing")] == [3, 0]

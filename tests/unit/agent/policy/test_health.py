@@ -392,3 +392,25 @@ def test_the_unserved_vips_of_a_large_pod_take_little_room_in_a_health_message()
 
     assert decode(sent.encode(groups), groups).fitness == sent.fitness
     assert len(sent.encode(groups)) < 500
+
+
+def test_a_routers_table_is_compared_only_after_an_event_or_while_it_is_wrong(pair):
+    compared, findings = [], []
+
+    def examine(_node):
+        compared.append(pair.current().name)
+        return findings
+
+    pair.patch("report.doctor.router.examine", examine)
+    pair.patch("policy.fitness.SERVING", (*fitness.SERVING, examine))
+    pair.run(70)
+    assert "n2" not in compared
+
+    findings.append(failure("SNAT and isolation", "the table is missing", "load it"))
+    pair.n2.unserved = ()
+    pair.run(3)
+    assert pair.last_choices() == ["n2"]
+
+    findings.clear()
+    pair.run(35)
+    assert pair.last_choices() == []
