@@ -50,6 +50,7 @@ class Part(enum.StrEnum):
     EXPLAIN = "explain"
     SERVICES = "services"
     IDLE = "idle"
+    IDLE_CUSTOMERS = "idle-customers"
     LOAD = "load"
     AWS = "aws"
     PLAIN = "plain"
@@ -187,6 +188,8 @@ def main(
             results.services = step("misbehaving services", lambda: list(services.services(runs)))
         if only in (None, Part.IDLE):
             results.idle = step("idle routers", lambda: idle.idle("pacemaker") + idle.idle("keepalived"))
+        if only in (None, Part.IDLE_CUSTOMERS):
+            results.idle += step("idle routers with many customers", idle.with_many_customers)
         if only in (None, Part.LOAD):
             results.load = step("other programs' work", lambda: load.load("pacemaker") + load.load("keepalived"))
         if only in (None, Part.AWS):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Compare the CPU, memory, processes and journal lines of idle routers with those of the previous release."""
+"""Compare what idle routers use with the previous release, and that of many customers with that of few."""
 
 from __future__ import annotations
 
@@ -9,9 +9,12 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
+import yaml
+
 from bench.measures import turns
 from bench.provisioning import BASELINE, RELEASE_BUDGET, earlier_release
-from bench.rig import COMMAND, ROOT, host
+from bench.rig import CACHE, COMMAND, ROOT, host
+from bench.routers import filtered_customers
 from bench.stats import Measure, Series, Unit
 
 ENGINE_UNITS = ("corosync", "pacemaker", "keepalived")
@@ -23,6 +26,8 @@ _SETTLING = "90"
 _DOCTORS = 10
 _PROCESSES = 100
 _LINES = 200
+_FEW, _MANY = 3, 2000
+_MANY_BUDGET = 1.5
 _BANS = """
 nft 'add table ip bans; add set ip bans attackers { type ipv4_addr; flags interval; }'
 nft 'add chain ip bans input { type filter hook input priority -10; }; add rule ip bans input ip saddr @attackers drop'
@@ -35,12 +40,12 @@ Usage = Mapping[str, Any]
 class _Routers:
     """Three routers in a lab of their own. The constructor builds them. All methods raise BenchError."""
 
-    def __init__(self, lab: tuple[str, ...], checkout: Path, engine: str) -> None:
+    def __init__(self, lab: tuple[str, ...], checkout: Path, engine: str, *options: str) -> None:
         self._lab = lab
         host(*lab, "down")
         host(*lab, "up", "--topology", "customers", "--preinstalled")
         play = ("ansible-playbook", "site.yml", "-i", "inventory/lab-customers", "-e", f"cloudvip_engine={engine}")
-        host(*lab, "run", "--", *play, cwd=checkout)
+        host(*lab, "run", "--", *play, *options, cwd=checkout)
         holder = json.loads(self._run(_NODES[0], COMMAND, "status", "--json"))["connections"]["holder"]
         self._nodes = {"standby": next(node for node in _NODES if node != holder), "holder": holder}
 
@@ -76,14 +81,18 @@ def _share(title: str, ours: Usage, theirs: Usage) -> Measure:
     return Measure(f"{title}: share of a core", BASELINE, cpu, cpu_before, RELEASE_BUDGET)
 
 
+def _by_unit(ours: Usage, theirs: Usage, control: str) -> Iterator[Measure]:
+    for unit in sorted(ours["percent"].keys() - set(ENGINE_UNITS)):
+        other = theirs["percent"].get(unit)
+        share = Series((ours["percent"][unit],), "%")
+        yield Measure(f"  {unit}", control, share, Series((other,), "%") if other else None, None)
+
+
 def _measures(title: str, is_standby: bool, ours: Usage, theirs: Usage) -> Iterator[Measure]:
     share = _share(title, ours, theirs)
     yield share
     yield Measure("  the same", "the engine", share.ours, _total(ours, "percent", "%", of_engine=True), None)
-    for unit in sorted(ours["percent"].keys() - set(ENGINE_UNITS)):
-        before = theirs["percent"].get(unit)
-        now = Series((ours["percent"][unit],), "%")
-        yield Measure(f"  {unit}", BASELINE, now, Series((before,), "%") if before else None, None)
+    yield from _by_unit(ours, theirs, BASELINE)
     memory, of_engine = (_total(ours, "megabytes", "MB", each) for each in (False, True))
     yield Measure(f"{title}: memory", "the engine", memory, of_engine, None)
     counts: tuple[tuple[str, Unit, int], ...] = (("processes", "/min", _PROCESSES), ("lines", "/h", _LINES))
@@ -125,3 +134,33 @@ def idle(engine: str) -> list[Measure]:
             return list(_compare(engine, now, before, pool))
     finally:
         host("lab", "--name", "now", "down")
+
+
+def _with_customers(lab: tuple[str, ...], count: int) -> _Routers:
+    settings = ROOT / "inventory/lab-customers/group_vars/vrouters.yml"
+    vips = yaml.safe_load(settings.read_text(encoding="utf-8"))["cloudvip_vips"]
+    vips[1]["networks"] += filtered_customers(count)
+    file = CACHE / f"customers-{count}.yml"
+    file.write_text(yaml.safe_dump({"cloudvip_vips": vips}), encoding="utf-8")
+    return _Routers(lab, ROOT, "keepalived", "-e", f"@{file}")
+
+
+def with_many_customers() -> list[Measure]:
+    """Build routers with many and with few filtered customers, and watch them at the same time. Raises BenchError.
+
+    The engine is keepalived, because the CPU of Pacemaker's monitors would hide a part of the difference.
+    """
+    labs = {("lab", "--name", "now"): _MANY, ("lab",): _FEW}
+    try:
+        with ThreadPoolExecutor() as pool:
+            clusters = list(pool.map(lambda lab: _with_customers(lab, labs[lab]), labs))
+            many, few = pool.map(_Routers.watch, clusters)
+    finally:
+        host("lab", "--name", "now", "down")
+    measures = []
+    for role in many:
+        title = f"idle {role} with {_MANY:,} customers: share of a core"
+        ours, control = (_total(usage[role], "percent", "%") for usage in (many, few))
+        measures.append(Measure(title, f"with {_FEW}", ours, control, _MANY_BUDGET))
+        measures += _by_unit(many[role], few[role], f"with {_FEW}")
+    return measures

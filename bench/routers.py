@@ -35,6 +35,20 @@ _FILTERS = {
 _PORTS = range(10_000, 10_100)
 
 
+def filtered_customers(count: int) -> list[dict[str, Any]]:
+    """Return this many entries of a VIP's `networks`, each mapped and filtered."""
+    # Each gets a copy of the filters, or YAML would write aliases, which are quicker to read.
+    return [
+        {
+            "name": f"c{n}",
+            "destination": f"10.{100 + n // 256}.{n % 256}.0/24",
+            "mapped_to": f"100.{64 + n // 256}.{n % 256}.0/24",
+            **copy.deepcopy(_FILTERS),
+        }
+        for n in range(1, count + 1)
+    ]
+
+
 class Routers:
     """A cluster of two routers, built from the inventory `lab-customers`. The methods raise BenchError."""
 
@@ -53,17 +67,7 @@ class Routers:
 
     def play(self, playbook: str, customers: int) -> float:
         """Run a playbook with this many customer networks routed via one VIP, and return its duration in seconds."""
-        # Each gets a copy of the filters, or YAML would write aliases, which are quicker to read.
-        more = [
-            {
-                "name": f"c{n}",
-                "destination": f"10.{100 + n // 256}.{n % 256}.0/24",
-                "mapped_to": f"100.{64 + n // 256}.{n % 256}.0/24",
-                **copy.deepcopy(_FILTERS),
-            }
-            for n in range(1, customers)
-        ]
-        return self._play(playbook, [self._first_customer, *more])
+        return self._play(playbook, [self._first_customer, *filtered_customers(customers - 1)])
 
     def remove_customers(self) -> None:
         """Write an empty list: a run refuses to remove many networks that are only left out."""
