@@ -126,8 +126,8 @@ class Settings:
     )
     give_way: bool = setting(
         True,
-        "Whether a holder that cannot serve all of a VIP group moves it to a healthier node, within the limit of "
-        "voluntary moves. A holder that dies fails over in any case.",
+        "Whether a holder at which a VIP has all its ports closed, or forwards nothing, moves the group to a healthier "
+        "node, within the limit of voluntary moves. A holder that dies fails over in any case.",
         loss=LossKind.HARMLESS,
     )
     failback_delay: object = setting(

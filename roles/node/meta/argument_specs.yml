@@ -89,8 +89,8 @@ argument_specs:
           default: true
         node_give_way:
           description: >-
-            Whether a holder that cannot serve all of a VIP group moves it to a healthier node, within the limit of voluntary moves. A holder
-            that dies fails over in any case.
+            Whether a holder at which a VIP has all its ports closed, or forwards nothing, moves the group to a healthier node, within the
+            limit of voluntary moves. A holder that dies fails over in any case.
           type: bool
           default: true
         node_failback_delay:
