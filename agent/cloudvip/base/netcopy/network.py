@@ -12,7 +12,7 @@ import os
 import socket
 import struct
 import time
-from typing import Collection, Dict, Iterable, Iterator, List, Mapping, NamedTuple, Sequence
+from typing import Collection, Dict, Iterable, Iterator, List, Mapping, NamedTuple, Sequence, Tuple
 
 from cloudvip.base.netcopy import messages, routes
 from cloudvip.base.netcopy.messages import CREATE, ROUTE, CopyError, Request, attribute, only, values
@@ -38,6 +38,9 @@ _LINK_INFO = 18
 _GROUP = 27
 _LOOPBACK = 1
 _USUAL_MTU = 1500
+# The limits of a veth pair.
+_LEAST_MTU = 68
+_MOST_MTU = 0xFFFF
 # struct ifaddrmsg: the family, the prefix length, the flags, the scope and the interface.
 _ADDRESS = struct.Struct("=BBBBI")
 _PEER = 1
@@ -71,7 +74,7 @@ class Device(NamedTuple):
 class Network(NamedTuple):
     """addresses, routes, rules: the bodies of the requests that make them. settings: by path below /proc/sys/net.
 
-    routes: those of the small routing tables.
+    routes: those of the small routing tables. other_links: the interfaces that are down, or ports of bridges or bonds.
     """
 
     links: List[Device]
@@ -80,6 +83,7 @@ class Network(NamedTuple):
     rules: List[bytes]
     settings: Dict[str, str]
     large_tables: Sequence[LargeTable] = ()
+    other_links: Sequence[Device] = ()
 
     def with_addresses(self, interfaces: Mapping[str, str]) -> "Network":
         """Return the network with these addresses on these interfaces, wherever they are now."""
@@ -93,20 +97,24 @@ class Network(NamedTuple):
     def with_links(self, names: Iterable[str]) -> "Network":
         """Return the network with these interfaces too, if it lacks them."""
         missing = sorted(set(names) - {link.name for link in self.links})
-        first_free = max((link.number for link in self.links), default=_LOOPBACK) + 1
+        first_free = max((link.number for link in (*self.links, *self.other_links)), default=_LOOPBACK) + 1
+        others = {link.name: link for link in self.other_links}
         added = [
-            Device(number, name, _made_up_mac(number), _USUAL_MTU, bytes(4))
+            others.pop(name, Device(number, name, _made_up_mac(number), _USUAL_MTU, bytes(4)))
             for number, name in enumerate(missing, first_free)
         ]
-        return self._replace(links=[*self.links, *added])
+        return self._replace(links=[*self.links, *added], other_links=list(others.values()))
 
     def without_routing(self) -> "Network":
-        """Return a network that forwards all packets, but only to the addresses that route_through() has got."""
+        """Return a network that forwards all packets, but only to the addresses that route_through() has got.
+
+        It has the other interfaces too, because nft loads no text with `iif` or a hook of one that does not exist.
+        """
         forwarding = dict.fromkeys(("ipv4/conf/all/forwarding", _IPV6_FORWARDING), "1")
         unchecked = {f"ipv4/conf/{name}/rp_filter": "0" for name in ("all", *(link.name for link in self.links))}
         # A new namespace inherits these settings, and only a change of `all` reaches the interfaces.
         settings = {"ipv4/ip_forward": "0", **forwarding, **unchecked}
-        return self._replace(routes=[], rules=[], settings=settings, large_tables=())
+        return Network([*self.links, *self.other_links], self.addresses, [], [], settings)
 
     def with_routes_to(self, addresses: Collection[bytes]) -> "Network":
         """Return the network with the routes that lookups in its large tables find. Raises CopyError."""
@@ -120,6 +128,7 @@ class Network(NamedTuple):
         return self._replace(
             links=[link for link in self.links if link.name not in unused],
             settings={path: value for path, value in self.settings.items() if path.split("/")[-2] not in unused},
+            other_links=(),
         )
 
     def without_source_check(self) -> "Network":
@@ -150,7 +159,8 @@ class Route(NamedTuple):
 def read(families: Sequence[int]) -> Network:
     """Return the network of the calling thread. Raises CopyError."""
     with messages.step("read the interfaces"):
-        links = list(_links())
+        listed = list(_links())
+        links = [link for link, is_in_use in listed if is_in_use]
         paths = [f"ipv4/conf/{name}/{each}" for name in ("all", *(link.name for link in links)) for each in _SETTINGS]
         settings = {path: _read_setting(path) for path in (*paths, _IPV6_FORWARDING)}
     numbers = {link.number for link in links} | {_LOOPBACK}
@@ -170,7 +180,8 @@ def read(families: Sequence[int]) -> Network:
         all_rules += rules
         all_routes += small
         large_tables += large
-    return Network(links, all_addresses, all_routes, all_rules, settings, large_tables)
+    other_links = [link for link, is_in_use in listed if not is_in_use]
+    return Network(links, all_addresses, all_routes, all_rules, settings, large_tables, other_links)
 
 
 def make(network: Network, families: Sequence[int]) -> Dict[int, int]:
@@ -221,17 +232,18 @@ def _read_setting(path: str) -> str:
     return "0"
 
 
-def _links() -> Iterator[Device]:
-    """Yield the interfaces that are up, except for the ports of bridges and bonds."""
+def _links() -> Iterator[Tuple[Device, bool]]:
+    """Yield each interface, and whether it is up and no port of a bridge or a bond."""
     for body in messages.dump(ROUTE, _GET_LINK, _LINK.pack(0, 0, 0)):
         number, flags, _changed = _LINK.unpack_from(body)
         found = values(body[_LINK.size :])
-        if flags & _UP and number != _LOOPBACK and _MASTER not in found:
+        if number != _LOOPBACK:
             mac = found.get(_MAC, b"")
             # A tunnel has no such address.
             mac = mac if len(mac) == 6 and any(mac) else _made_up_mac(number)
-            mtu = min(struct.unpack("=I", found[_MTU])[0], 0xFFFF)
-            yield Device(number, messages.as_name(found[_NAME]), mac, mtu, found[_GROUP])
+            mtu = min(max(struct.unpack("=I", found[_MTU])[0], _LEAST_MTU), _MOST_MTU)
+            is_in_use = bool(flags & _UP) and _MASTER not in found
+            yield Device(number, messages.as_name(found[_NAME]), mac, mtu, found[_GROUP]), is_in_use
 
 
 def _made_up_mac(number: int) -> bytes:

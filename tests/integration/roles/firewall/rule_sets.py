@@ -6,11 +6,13 @@ Each writer can leave out the default policy and the final catch-all. What the r
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from ipaddress import ip_network
 from random import Random
 from typing import NamedTuple
 
+from tests.integration.roles.firewall.daemons import UNPACKED
 from tests.integration.roles.firewall.hosts import ADDRESSES, FAR, FORBIDDEN, NODE, PEER, STRANGER, VIP
 from tests.integration.roles.firewall.probes import SERVICES
 
@@ -336,12 +338,20 @@ def _rich_rule(rule: Rule) -> str:
     return f"<rule{family}{priority}>{''.join(parts)}<{rule.action}/></rule>" if rule.source or rule.port else ""
 
 
+def _stock_services(zone: str) -> str:
+    """Return the services of a zone that firewalld ships."""
+    return "".join(re.findall("<service .*?/>", (UNPACKED / f"usr/lib/firewalld/zones/{zone}.xml").read_text()))
+
+
 def firewalld(seed: int, is_open: bool) -> dict[str, str]:
     """Return the zones and policies of firewalld by their paths below /etc."""
     random = Random(seed)
-    links = random.choice([("", ""), ("public", "public"), ("public", "dmz"), ("public", "drop")])
-    targets = {"public": random.choice(["default", "default", "DROP"]), "dmz": "default", "drop": "DROP"}
-    zones = {name: "".join(map(_rich_rule, draw_rules(random, "input"))) for name in ("public", "dmz")} | {"drop": ""}
+    second = Random(f"zone {seed}").choice(["dmz", "home", "internal", "work"])
+    links = random.choice([("", ""), ("public", "public"), ("public", second), ("public", "drop")])
+    targets = {"public": random.choice(["default", "default", "DROP"]), second: "default", "drop": "DROP"}
+    zones = {name: _stock_services(name) for name in ("public", second, "drop")}
+    for name in ("public", second):
+        zones[name] += "".join(map(_rich_rule, draw_rules(random, "input")))
     for interface, zone in zip(("near", "far"), links, strict=True):
         zones[zone or "public"] += f'<interface name="{interface}"/>' * bool(zone or is_open)
     zones["public"] += "<forward/>" * (random.random() < 0.4 and not is_open)

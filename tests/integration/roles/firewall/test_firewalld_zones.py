@@ -118,9 +118,9 @@ def test_a_port_that_the_owner_admits_for_good_gets_no_rule_so_that_its_limit_ho
 
 @SLOW
 def test_a_gateway_that_forwards_only_outwards_stays_one(node):
-    zones = {"zones_internal": '<zone><interface name="near"/></zone>'}
-    zones["zones_external"] = '<zone><interface name="far"/></zone>'
-    configure(node, **zones, policies_out=POLICY.format("ACCEPT", "internal", "external"))
+    for zone, interface in (("internal", "near"), ("external", "far")):
+        node.run("firewall-cmd", "--permanent", f"--zone={zone}", f"--add-interface={interface}")
+    configure(node, policies_out=POLICY.format("ACCEPT", "internal", "external"))
 
     node.open(AUTO)
     node.boot()
