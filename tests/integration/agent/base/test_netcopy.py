@@ -3,7 +3,6 @@
 
 import contextlib
 import socket
-import struct
 import subprocess
 from itertools import count
 from random import Random
@@ -21,6 +20,7 @@ from cloudvip.base.netcopy.trial import Trial
 from lab.fabric import ns
 from tests.integration.roles.firewall.copies import (
     FROM_NODE,
+    add_account,
     assert_agrees,
     fate_of,
     fates_of,
@@ -349,11 +349,8 @@ def test_traffic_changes_the_fingerprint_only_when_it_uses_up_a_quota(node, quot
 
 @pytest.mark.parametrize("program", ["iptables-nft", "iptables-legacy"])
 def test_the_accounts_of_nfacct_are_copied_with_their_quotas(node, program):
-    # The request of `nfacct add`, and the attributes of a quota of two packets.
-    quota = messages.number(5, 1) + messages.attribute(6, struct.pack("!Q", 2))
-    accounts = [messages.name(1, "ct_state_invalid_dropped_pkts"), messages.name(1, "two") + quota]
-    with ns.enter(f"{node.name}-node"):
-        messages.create(messages.NETFILTER, [(0x700, messages.CREATE, bytes(4) + each) for each in accounts], "them")
+    add_account(node, "ct_state_invalid_dropped_pkts")
+    add_account(node, "two", packets=2)
     rules = [
         "--dport 5406 -m nfacct --nfacct-name ct_state_invalid_dropped_pkts",
         "--dport 53 -m nfacct --nfacct-name two",

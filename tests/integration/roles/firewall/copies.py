@@ -2,10 +2,11 @@
 """Ask the agent's copy of a `Host`'s network."""
 
 import socket
+import struct
 from itertools import product
 
 from cloudvip.base.clock import Clock, Deadline
-from cloudvip.base.netcopy import snapshot
+from cloudvip.base.netcopy import messages, snapshot
 from cloudvip.base.netcopy.fates import Connection
 from cloudvip.base.netcopy.trial import Trial
 
@@ -51,7 +52,14 @@ def assert_agrees(host, probes=(*PROBES, *FROM_NODE)):
     return really
 
 
+def add_account(host, name, packets=0):
+    """Do what `nfacct add` does, with a quota of so many packets if any."""
+    quota = messages.number(5, 1) + messages.attribute(6, struct.pack("!Q", packets)) if packets else b""
+    with ns.enter(f"{host.name}-node"):
+        messages.create(messages.NETFILTER, [(0x700, messages.CREATE, bytes(4) + messages.name(1, name) + quota)], name)
+
+
 def treat_all_as_large(monkeypatch):
     """Make the copy ask the node for single routes and elements, however few it has."""
     for limit in ("routes._SMALL", "sets.SMALL", "ipsets.SMALL"):
-        monkeypatch.setattr(f"cloudvip.base.netcopy.{limit}", 0, raising=False)
+        monkeypatch.setattr(f"cloudvip.base.netcopy.{limit}", 0)

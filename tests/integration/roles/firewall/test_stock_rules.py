@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.integration.roles.firewall.copies import assert_agrees
+from tests.integration.roles.firewall.copies import add_account, assert_agrees
 from tests.integration.roles.firewall.daemons import UNPACKED, real_host
 from tests.integration.roles.firewall.hosts import NODE, STRANGER, VIP, Host
 from tests.integration.roles.firewall.test_ban_examples import HEARTBEAT, PORT, SERVER
@@ -105,3 +105,12 @@ def test_a_node_gets_its_ports_with_each_example_of_nftables(tmp_path, record_pr
             assert not node.close().get("failed")
     record_property("refused by the kernel", refused)
     assert len(refused) < len(examples) / 2
+
+
+def test_a_node_gets_its_ports_beside_the_accounting_of_kube_proxy(tmp_path):
+    with Host(tmp_path, "iptables").make() as node:
+        add_account(node, "ct_state_invalid_dropped_pkts")
+        rule = "-m conntrack --ctstate INVALID -m nfacct --nfacct-name ct_state_invalid_dropped_pkts -j DROP"
+        node.run("iptables", "-I", "FORWARD", *rule.split())
+
+        assert_gets_its_ports(node)
