@@ -9,7 +9,7 @@ SHELL := /bin/sh
 
 .DEFAULT_GOAL := help
 .PHONY: help setup demo down test test-more test-all soak ruff lint unit test-tools lab-test molecule bench campaign
-.PHONY: outcomes reference format ee matrix sanity quick-tests simulations first-run oracle-linux previous-release integration-tests integration-tests-as-root
+.PHONY: stock-kernel outcomes reference format ee matrix sanity quick-tests simulations first-run oracle-linux previous-release integration-tests integration-tests-as-root
 
 # Two run at a time, in this order. `services` builds on the clusters of `pair`, and `manual` on one of `lan`.
 STORIES = pair lan routers oci lifecycle upgrades services clouds existing manual emulation
@@ -36,6 +36,7 @@ AS_USER = $(if $(CI),python -m tools.ordinary_user)
 IN_LAB = tools/in-lab $(PYTEST) --verbose --keep $(ARGS)
 ALL_OF = --no-print-directory --keep-going
 TWO_AT_A_TIME = $(ALL_OF) --jobs 2 --output-sync=target
+STOCK_TESTS = pytest --tb=short --disable-plugin-autoload -p pytest_timeout tests/stock_kernel
 RUNS = .cache/playbook-runs
 # pytest exits with 5 if it has selected no test. That is no error for one part of a larger selection.
 OR_NO_TESTS = || [ $$? -eq 5 ]
@@ -48,6 +49,7 @@ help:
 	@echo 'make test-all    the linters, the checks of Ansible, and every test outside of the soak'
 	@echo 'make soak        the rare and long cases; make soak-NAME runs those of one story'
 	@echo 'make molecule    the scenarios of the roles; SCENARIOS=node@trixie chooses others'
+	@echo 'make stock-kernel  the copy of the network on the kernel of Debian, in QEMU'
 	@echo 'make bench       against the OCI CLI, ocivip and a tutorial, in the lab; BENCH=--help for options'
 	@echo 'make campaign    endurance tests, long outages, many flaps and freezes, then random faults (hours; COUNT=50: this many, SEED=7: the same again)'
 	@echo 'make outcomes    renew the table of what clients lose in each simulated failover'
@@ -160,7 +162,7 @@ lint: ruff
 	ansible-lint --offline
 	tools/reference.py --check
 	pre-commit validate-config
-	shellcheck tools/bootstrap tools/in-lab tools/opentofu tools/screenshot .ci/run playbooks/files/hetzner-floating-ip roles/pacemaker/files/resume.sh lab/nodes/rootfs/*.sh lab/nodes/enterprise/*.sh
+	shellcheck tools/bootstrap tools/in-lab tools/opentofu tools/screenshot tools/stock-kernel .ci/run playbooks/files/hetzner-floating-ip roles/pacemaker/files/resume.sh lab/nodes/rootfs/*.sh lab/nodes/enterprise/*.sh
 	codespell
 
 unit: test-tools
@@ -175,12 +177,19 @@ test-tools: .cache/pacemaker .cache/firewalls $(if $(shell command -v promtool),
 .cache/prometheus: PACKAGES = prometheus
 .cache/pacemaker: PACKAGES = $$(apt-get install --simulate --no-install-recommends pacemaker-cli-utils | awk '/^Inst/ {print $$2}')
 .cache/firewalls: PACKAGES = firewalld ufw $$(apt-get install --simulate --no-install-recommends firewalld ufw $(if $(shell command -v busctl),,systemd) | awk '/^Inst/ {print $$2}')
-.cache/prometheus .cache/pacemaker .cache/firewalls:
+.cache/stock-kernel: PACKAGES = busybox-static $$(apt-cache depends linux-image-amd64 | awk '/Depends/ {print $$2}')
+.cache/prometheus .cache/pacemaker .cache/firewalls .cache/stock-kernel:
 	mkdir -p $@.partial
 	-[ "$$(id -u)" -ne 0 ] || apt-get update --quiet
 	cd $@.partial && apt-get download --quiet $(PACKAGES) && for each in *.deb; do dpkg-deb --extract "$$each" . || exit; done \
 	  && rm ./*.deb && mv $(CURDIR)/$@.partial $(CURDIR)/$@ \
 	  || { rm -rf $(CURDIR)/$@.partial; echo 'no $(@F): the tests that need it are skipped'; }
+
+# Collecting the tests compiles them, which the emulated machine does slowly and cannot store.
+stock-kernel: .cache/stock-kernel
+	@tools/bootstrap qemu test
+	$(STOCK_TESTS) --collect-only --quiet --quiet
+	tools/stock-kernel $(STOCK_TESTS) --verbose --color=no -p no:cacheprovider
 
 molecule: setup
 	@$(MAKE) $(ALL_OF) $(SCENARIOS:%=molecule-%)
