@@ -16,7 +16,7 @@ from typing import Collection, Dict, Iterable, Iterator, List, Mapping, NamedTup
 
 from cloudvip.base.netcopy import messages, routes
 from cloudvip.base.netcopy.messages import CREATE, ROUTE, CopyError, Request, attribute, only, values
-from cloudvip.base.netcopy.packets import family_of, packed
+from cloudvip.base.netcopy.packets import FAMILY_NAMES, family_of, packed
 from cloudvip.base.netcopy.routes import LargeTable
 
 _NEW_LINK = 16
@@ -169,9 +169,9 @@ def read(families: Sequence[int]) -> Network:
     all_routes: List[bytes] = []
     large_tables: List[LargeTable] = []
     for family in families:
-        with messages.step("read the addresses"):
+        with messages.step(f"read the addresses of {FAMILY_NAMES[family]}"):
             addresses = list(_addresses(family, numbers))
-        with messages.step("read the routes"):
+        with messages.step(f"read the routes of {FAMILY_NAMES[family]}"):
             rules = [body for body in messages.dump(ROUTE, _GET_RULE, routes.header(family)) if body[0] == family]
             small, large = routes.read(
                 family, rules, {_own(body): _ADDRESS.unpack_from(body)[-1] for body in addresses}

@@ -9,6 +9,7 @@ TCP = "tcp"
 UDP = "udp"
 ICMP = "icmp"
 VRRP = "vrrp"
+FAMILY_NAMES = {socket.AF_INET.value: "IPv4", socket.AF_INET6.value: "IPv6"}
 _NUMBERS = {TCP: 6, UDP: 17, ICMP: 1, VRRP: 112}
 _ICMPV6 = 58
 _SYN = 0x02

@@ -15,6 +15,7 @@ from typing import Collection, Dict, Iterable, Iterator, List, Mapping, NamedTup
 
 from cloudvip.base.netcopy import messages
 from cloudvip.base.netcopy.messages import APPEND, CREATE, ROUTE, CopyError, as_number, attribute, only, values
+from cloudvip.base.netcopy.packets import FAMILY_NAMES
 
 _NEW_ROUTE = 24
 _GET_ROUTE = 26
@@ -56,6 +57,8 @@ _ON_LINK = 0x4
 _CACHED = 0x200
 # RTM_F_LOOKUP_TABLE and RTM_F_FIB_MATCH: the answer is the route as its table has it.
 _AS_IN_TABLE = 0x3000
+# The destinations of the link-local and the multicast route.
+_ON_EACH_LINK = (b"\xfe\x80" + bytes(14), b"\xff" + bytes(15))
 _LOOKS_UP = 1
 _RULE_MARK = 10
 _SUPPRESSED_LENGTH = 14
@@ -116,7 +119,7 @@ class LargeTable:
         self._throws: Optional[List[bytes]] = None
 
     def __repr__(self) -> str:
-        return f"the routing table {self.number} of IPv{6 if self.family == socket.AF_INET6 else 4}"
+        return f"the routing table {self.number} of {FAMILY_NAMES[self.family]}"
 
     def routes_to(self, addresses: Iterable[bytes]) -> List[bytes]:
         """Return the routes that make the copy's table treat these addresses as this one does."""
@@ -250,7 +253,8 @@ def make(routes: Iterable[bytes], numbers: Mapping[int, int]) -> None:
             errors, _answers = messages.send(ROUTE, [(_NEW_ROUTE, CREATE | APPEND, body) for body in bodies])
             refused = [(pending[index], error) for index, error in sorted(errors.items()) if error != errno.EEXIST]
             pending = [route for route, _error in refused]
-    for route, error in refused:
+    if refused:
+        route, error = refused[0]
         raise CopyError(f"cannot copy {_describe(route)}: {os.strerror(error)}")
 
 
@@ -375,13 +379,13 @@ def _hops(route: bytes) -> Iterator[_Hop]:
 
 
 def _is_needed(route: bytes, numbers: Mapping[int, int]) -> bool:
-    """Return False for a dead route, and for the link-local route of an interface that is not copied."""
+    """Return False for a dead route, and for the routes that IPv6 gives an interface that is not copied."""
     found = _attributes_of(route)
     interfaces = set(interfaces_of([route]))
     if not interfaces:
         return _OUTGOING not in found and _HOPS not in found
-    is_link_local = _header_of(route).family == socket.AF_INET6 and found.get(_DESTINATION, b"")[:2] == b"\xfe\x80"
-    return not is_link_local or interfaces <= numbers.keys()
+    is_automatic = found.get(_DESTINATION) in _ON_EACH_LINK
+    return not is_automatic or interfaces <= numbers.keys()
 
 
 def _in_copy(route: bytes, numbers: Mapping[int, int], flags: int, left_out: int) -> bytes:

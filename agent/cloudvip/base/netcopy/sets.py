@@ -52,7 +52,7 @@ _OBJECT = 9
 _LAST_KEY = 10
 # The attributes of an element with its own expressions, such as a client's quota.
 _ELEMENT_EXPRESSIONS = (7, 11)
-_OF_VALUE = (_DATA, _OBJECT, *_ELEMENT_EXPRESSIONS)
+_OF_VALUE = (_DATA, _OBJECT)
 _INTERVAL_END = 0x1
 _CATCH_ALL = 0x2
 # The lengths of the keys of nft's types ipv4_addr and ipv6_addr.
@@ -250,6 +250,7 @@ def _elements(key: bytes, most: int) -> List[bytes]:
 
 
 def _kept(element: bytes, kinds: Container[int]) -> bytes:
+    """Return an element's attributes of these types, and its expressions."""
     return state.with_settled(element, kinds, *_ELEMENT_EXPRESSIONS)
 
 

@@ -119,8 +119,9 @@ class Snapshot(NamedTuple):
         members = {each.key: _members(each, addresses) for each in self._large_sets()}
         for table in self.tables:
             # A set that is gone answers like one without these addresses.
-            for gone in (each for each in table.sets if each.key in members and not each.exists()):
-                raise CopyError(f"{gone} of the table {table} was deleted while it was copied")
+            gone = [each for each in table.sets if each.key in members and not each.exists()]
+            if gone:
+                raise CopyError(f"{gone[0]} of the table {table} was deleted while it was copied")
         return _Excerpt(members, [route for table in self.network.large_tables for route in table.routes_to(addresses)])
 
     def _add(self, excerpt: _Excerpt, numbers: Dict[int, int]) -> None:

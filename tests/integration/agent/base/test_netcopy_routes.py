@@ -14,13 +14,14 @@ from cloudvip.base.netcopy.packets import packed
 from lab.fabric import ns
 from tests.integration.roles.firewall.copies import assert_agrees, fate_of, in_copy, treat_all_as_large
 from tests.integration.roles.firewall.hosts import ADDRESSES, FAR, FORBIDDEN, MAC, NODE, PEER, STRANGER, VIP, Host
+from tests.integration.roles.firewall.test_ban_examples import NFTABLES, SERVER, clients
 
 pytestmark = pytest.mark.root
-# The numbers of seeds that CI, `make test-all` and the soak run.
-QUICK, MORE, ALL = 6, 60, 600
+# CI runs the first seeds, `make test-all` some more, and the soak all.
 SEEDS = [
-    pytest.param(seed, marks=() if seed < QUICK else pytest.mark.slow if seed < MORE else pytest.mark.soak)
-    for seed in range(ALL)
+    *range(6),
+    *(pytest.param(seed, marks=pytest.mark.slow) for seed in range(6, 60)),
+    *(pytest.param(seed, marks=pytest.mark.soak) for seed in range(60, 600)),
 ]
 CLIENT, SERVED, BEYOND = (ADDRESSES[who][0] for who in (STRANGER, VIP, FAR))
 # By IP version: the hosts and networks to which routes lead, each with the way on which it is really reached.
@@ -207,6 +208,23 @@ def test_of_a_large_table_only_the_routes_of_the_probes_change_the_fingerprint(n
 
     first = fingerprint_after("blackhole 10.0.0.2")
     assert first == fingerprint_after("blackhole 10.0.0.3") != fingerprint_after("blackhole 10.0.0.1")
+
+
+@pytest.mark.slow
+def test_a_run_keeps_a_large_ban_beside_very_many_routes(tmp_path):
+    banned = ", ".join([CLIENT, *(f"172.16.{number // 100}.{2 * (number % 100)}" for number in range(3000))])
+    rules = "ip saddr != @banned tcp dport 443 accept"
+    with Host(tmp_path, "nftables").make() as host:
+        (host.etc / "nftables.conf").write_text(
+            NFTABLES.format(banned=banned, more=rules).replace("ip saddr @banned drop", "")
+        )
+        host.boot()
+        add_routes(host, 100001)
+
+        answer = host.open(SERVER)
+
+        assert (answer.get("msg"), answer.get("notices") or []) == (None, [])
+        assert clients(host) == {PEER}
 
 
 def test_a_packet_for_an_interface_that_is_not_copied_takes_no_other_way(node):

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import re
 import shutil
 import subprocess
 from pathlib import Path
@@ -44,13 +45,23 @@ def test_a_node_gets_its_ports_in_each_zone_of_firewalld(tmp_path, zone):
         assert_gets_its_ports(node)
 
 
+def has_helpers(host, service):
+    """Return whether the kernel has the conntrack helpers of a service."""
+    for name in re.findall('<helper name="(.*?)"', service):
+        text = (FIREWALLD / f"helpers/{name}.xml").read_text()
+        kind = re.search('module="nf_conntrack_(.*?)"', text)[1].replace("_", "-")
+        for protocol in re.findall('protocol="(.*?)"', text):
+            table = f'table ip asked {{ ct helper asked {{ type "{kind}" protocol {protocol}; }}; }}'
+            if subprocess.run(**host.command("nft", "--check", table), capture_output=True, check=False).returncode:
+                return False
+    return True
+
+
 def test_a_node_gets_its_ports_beside_all_services_of_firewalld(tmp_path, record_property):
     with real_host(tmp_path, "firewalld").make() as node:
         services = {path.stem: path.read_text() for path in FIREWALLD.glob("services/*.xml")}
         helped = sorted(name for name, text in services.items() if "<helper" in text)
-        # This fails for a service whose helper the kernel lacks.
-        node.run("firewall-cmd", *(f"--add-service={name}" for name in helped), check=False)
-        lacking = set(helped) - set(node.run("firewall-cmd", "--list-services").split())
+        lacking = {name for name in helped if not has_helpers(node, services[name])}
         record_property("without their module", sorted(lacking))
         assert lacking < set(helped)
         listed = "".join(f'<service name="{name}"/>' for name in sorted(services.keys() - lacking))
