@@ -2,6 +2,7 @@
 """Turn the traffic that the inventory declares into probes. Only the routes that it reads are the node's."""
 
 import itertools
+import os
 import socket
 from typing import Any, Container, Iterator, List, Mapping, NamedTuple, Tuple
 
@@ -103,9 +104,15 @@ def _of_forwarding(wanted: Mapping[str, Any], node: Network) -> Iterator[Need]:
         yield Need(FORWARD, "the routed traffic", everyone, everyone, ways=ways)
     elif wanted["forward"]:
         links = [SPARE_LINK, *(link.name for link in node.links[:3])]
-        for everyone in EVERYONE.values():
+        for everyone in everyone_forwarded():
             ways = tuple(itertools.product(links, repeat=2))
             yield Need(FORWARD, "all forwarded traffic", everyone, everyone, ways=ways)
+
+
+def everyone_forwarded() -> List[str]:
+    """Return all addresses of each version of IP that the kernel has. `ipv6.disable=1` leaves only IPv4."""
+    has_ipv6 = os.path.exists("/proc/sys/net/ipv6")
+    return list(EVERYONE.values()) if has_ipv6 else [EVERYONE[socket.AF_INET]]
 
 
 def vip_link(address: str, wanted: Mapping[str, Any], node: Network) -> str:

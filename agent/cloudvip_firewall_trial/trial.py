@@ -12,7 +12,7 @@ from cloudvip.base.netcopy.tables import FAMILIES, Table
 from cloudvip.base.netcopy.trial import copying
 from cloudvip_firewall_trial import drawing, proof
 from cloudvip_firewall_trial.copies import Copies, TrialProbe, families_of
-from cloudvip_firewall_trial.needs import FORWARD, PEERS, SPARE_LINK, Need, needs_of, vip_link
+from cloudvip_firewall_trial.needs import FORWARD, PEERS, SPARE_LINK, Need, everyone_forwarded, needs_of, vip_link
 from cloudvip_firewall_trial.obstacles import Conventions, Obstacles, Path, Skipped
 from cloudvip_firewall_trial.planning import ChainPlan, NeededRule
 from cloudvip_firewall_trial.rules import BaseChain
@@ -34,8 +34,8 @@ class FirewallTrial:
     def __init__(self, wanted: Mapping[str, Any]) -> None:
         self._yields = wanted["yields_forwarding"]
         self._vips = {port[0] for port in wanted["ports"]}
-        forwards_all = wanted["forward"] and not wanted["interfaces"]
-        families = families_of([*wanted["peers"], *self._vips, *["::"] * forwards_all])
+        forwarded = everyone_forwarded() if wanted["forward"] and not wanted["interfaces"] else []
+        families = families_of([*wanted["peers"], *self._vips, *forwarded])
         with copying():
             self._node = network.read(families)
             self.needs = needs_of(wanted, self._node)
