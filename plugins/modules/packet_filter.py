@@ -101,7 +101,7 @@ options:
   yields_forwarding:
     description:
       - Whether a chain that forwards something between O(interfaces) by itself gets no rule for O(forward).
-      - The module fails if that would close what its earlier rule forwards, or if new forwarding cannot be tried.
+      - The module fails if that would close what its earlier rule forwards, or if the rules cannot be tried.
     type: bool
     default: false
     version_added: "0.10.0"

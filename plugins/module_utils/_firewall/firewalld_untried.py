@@ -7,8 +7,7 @@ from typing import Iterator, List, Optional, Sequence
 from . import firewalld, untried
 from .firewalld import FORWARD_POLICY, OUT_POLICY, PORTS_POLICY, Zones
 from .firewalld_layout import BEFORE_ZONES, FirewalldLayout, Rank
-from .openings import FORWARD, PORTS, Openings, VipPort
-from .untried import Addition
+from .openings import Openings, VipPort
 
 
 class FirewalldKeeper:
@@ -35,8 +34,8 @@ class FirewalldKeeper:
         return [*self._kept, *self._new]
 
     def leaves_forwarding(self) -> bool:
-        """Return whether an earlier run has left the forwarding between these interfaces to the owner."""
-        return self._wanted.before.forwards_between(self._wanted.interfaces) and not self._has_rules(FORWARD_POLICY)
+        """Return False. Only `cloudvip_forwarding: auto` asks this, and `notice_or_refusal` then ends the run."""
+        return False
 
     def stops_outgoing(self) -> bool:
         """Return whether cloudvip has rules for the traffic to the other nodes, or new traffic may need some."""
@@ -67,20 +66,20 @@ class FirewalldKeeper:
         present = self._saved.policies.get(PORTS_POLICY)
         return max(last, present.priority) if present else last
 
-    def additions(self, routed: Sequence[str], needs_policy: bool, where: Zones) -> Iterator[Addition]:
+    def additions(self, routed: Sequence[str], needs_policy: bool, where: Zones) -> Iterator[str]:
         """Yield the rules that need consent.
 
         :param routed: the interfaces between which cloudvip is to open the forwarding
         :param needs_policy: whether that takes a rule in `FORWARD_POLICY`, because their zone does not forward
         """
         for port in self._new:
-            yield PORTS, f"policy {PORTS_POLICY}: accept {port}"
+            yield f"policy {PORTS_POLICY}: accept {port}"
         between = f"between {', '.join(routed)}"
         if needs_policy and not self._has_forwarding_policy(routed, where):
             traffic = f"IPv4 {between}, and the rest of their zones" if self._wanted.interfaces else "everything"
-            yield FORWARD, f"policy {FORWARD_POLICY}: forward {traffic}"
+            yield f"policy {FORWARD_POLICY}: forward {traffic}"
         elif routed and not needs_policy and not self._has_forwarding_zone(routed, where):
-            yield FORWARD, f"zone {firewalld.common_zone(routed, where)}: forward {between}"
+            yield f"zone {firewalld.common_zone(routed, where)}: forward {between}"
 
     def _has_forwarding_policy(self, routed: Sequence[str], where: Zones) -> bool:
         policy = self._saved.policies.get(FORWARD_POLICY)
@@ -89,8 +88,7 @@ class FirewalldKeeper:
         return "ANY" in policy.ingress or set(firewalld.zones_of(routed, where)) <= set(policy.ingress)
 
     def _has_forwarding_zone(self, routed: Sequence[str], where: Zones) -> bool:
-        needs_nothing = not (self._wanted.yields_forwarding or firewalld.bind(routed, where))
-        return needs_nothing or self._wanted.has_known_forwarding
+        return not firewalld.bind(routed, where) or self._wanted.has_known_forwarding
 
     def _has_rules(self, name: str) -> bool:
         layouts = (self._saved, self._loaded)

@@ -17,16 +17,12 @@ from .trial import RuleText
 
 _CAUSE = "The node's firewall could not be tried on a copy of its network: {}"
 _NOTICE = "Notice: {}\ncloudvip's rules there are untested. Try the ports as a client, and as a banned one."
-_STILL_AUTO = (
-    " With `cloudvip_forwarding: auto`, the node forwards what it did before. Write `own` if your rules are to say "
-    "what is forwarded, or `routed` for everything between the VIPs' interfaces."
-)
 _FORWARDING = """{}
 cloudvip_forwarding is auto or not set: expected `own` or `routed`, because only a trial shows whether your rules are \
 meant to limit what the node forwards. The firewall was not changed.
   To leave the forwarding to your rules, write `cloudvip_forwarding: own`.
-  To forward everything between the VIPs' interfaces, write `cloudvip_forwarding: routed`. The run then lists the \
-rules for that, and asks for your consent."""
+  To forward everything between the VIPs' interfaces, write `cloudvip_forwarding: routed`. If that needs new rules, \
+the run then lists them, and asks for your consent."""
 _RULES = """{}
 So the following rules may lift a ban or a limit of yours, or have no effect. The firewall was not changed.
 {}
@@ -36,8 +32,6 @@ PLACE_IN_CHAINS = (
     "Each would go before the first `drop` or `reject` of its chain that has no condition, or else at the end. You can "
     "also put them into your files where they belong, with their comments, and reload: cloudvip then leaves them there."
 )
-# The kind of a rule that has not been tried, and its text for the user.
-Addition = Tuple[str, str]
 
 
 class UntriedError(ValueError):
@@ -48,20 +42,20 @@ class UntriedError(ValueError):
         self.rules = list(rules)
 
 
-def notice_or_refusal(wanted: Openings, cause: str, additions: Sequence[Addition], place: str) -> str:
+def notice_or_refusal(wanted: Openings, cause: str, additions: Sequence[str], place: str) -> str:
     """Return the notice for a run that may go on without a trial. Raises UntriedError if it may not.
 
+    :param additions: the texts of the rules that need consent
     :param place: says where the additions would go
     """
     reason = _CAUSE.format(cause)
-    if wanted.yields_forwarding and any(kind == FORWARD for kind, _text in additions):
+    if wanted.forward and wanted.yields_forwarding:
         raise UntriedError(_FORWARDING.format(reason))
-    rules = list(dict.fromkeys(text for _kind, text in additions))
+    rules = list(dict.fromkeys(additions))
     if rules and not wanted.add_untried:
         listed = "\n".join(f"    {rule}" for rule in rules)
         raise UntriedError(_RULES.format(reason, listed, place), rules)
-    advice = _STILL_AUTO if wanted.forward and wanted.yields_forwarding else ""
-    return _NOTICE.format(reason) + advice
+    return _NOTICE.format(reason)
 
 
 def still_named(port: VipPort, wanted: Openings) -> List[VipPort]:
@@ -80,7 +74,7 @@ class RuleKeeper:
     """Takes the place of `RulePlacer`. `additions` collects the rules that need consent."""
 
     def __init__(self, wanted: Openings) -> None:
-        self.additions: List[Addition] = []
+        self.additions: List[str] = []
         self._wanted = wanted
 
     def place(self, text: RuleText) -> List[SpelledRule]:
@@ -92,7 +86,7 @@ class RuleKeeper:
         kept = [rule.wanted for rule in rules]
         new = [*self._for_ports(text.listing, kept), *self._for_forwarding(text.listing, kept)]
         added = [rule for rule in text.spelled(new) if rule.own_id not in present]
-        self.additions += ((rule.wanted.kind, f"chain {' '.join(rule.wanted.chain)}: {rule.line}") for rule in added)
+        self.additions += (f"chain {' '.join(rule.wanted.chain)}: {rule.line}" for rule in added)
         return placement.settled(text.listing, [*self._from_peers(text), *rules, *added])
 
     def _from_peers(self, text: RuleText) -> Iterator[SpelledRule]:

@@ -220,10 +220,21 @@ def test_the_rules_that_are_there_stay_as_far_as_the_inventory_names_their_traff
 def test_a_gateway_that_was_left_to_its_owner_stays_so_until_the_forwarding_is_written(node):
     node.open(AUTO)
 
-    assert without_copy(node, AUTO, AUTO)["changed"] is False
-    assert "cloudvip_forwarding is auto" in without_copy(node, {**AUTO, "interfaces": ["far", "pod"]}, AUTO)["msg"]
+    assert "cloudvip_forwarding is auto" in without_copy(node, AUTO, AUTO)["msg"]
     assert without_copy(node, {**AUTO, "yields_forwarding": False}, AUTO)["untried_rules"]
+    assert "msg" not in without_copy(node, PEERS_ONLY, AUTO)
     assert forwarded(node) == {OUTWARDS}
+
+
+@pytest.mark.parametrize("provider", FIRST_IS_QUICK)
+def test_a_router_that_auto_has_opened_needs_only_the_written_value(tmp_path, provider):
+    with real_host(tmp_path, provider).make() as host:
+        host.open(AUTO)
+        before = forwarded(host)
+
+        assert "cloudvip_forwarding is auto" in without_copy(host, AUTO, AUTO)["msg"]
+        assert without_copy(host, {**AUTO, "yields_forwarding": False}, AUTO).get("changed") is False
+        assert forwarded(host) == before == {OUTWARDS, INWARDS}
 
 
 @SLOW
