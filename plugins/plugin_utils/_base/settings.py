@@ -156,7 +156,7 @@ class Settings:
         "what is forwarded. With V(none), the nodes do not become routers. V(auto) is V(routed) for a cluster with "
         "PODs, or with a VIP that has routes, networks, snat or isolated, but V(own) on a node whose rules forward "
         "between the VIPs' interfaces already. It is refused if only a group's VIPs in several subnets suggest "
-        "routers, or if it would change what the routers forward now.",
+        "routers, if it would change what the routers forward now, or if their firewall cannot be tried on a copy.",
         loss=LossKind.OPENS,
         choices=("auto", "routed", "all", "own", "none"),
     )

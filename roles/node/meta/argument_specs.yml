@@ -116,7 +116,8 @@ argument_specs:
             a node forwards. With V(own), the nodes route, and your own firewall rules say what is forwarded. With V(none), the nodes do not
             become routers. V(auto) is V(routed) for a cluster with PODs, or with a VIP that has routes, networks, snat or isolated, but
             V(own) on a node whose rules forward between the VIPs' interfaces already. It is refused if only a group's VIPs in several subnets
-            suggest routers, or if it would change what the routers forward now. One of V(auto), V(routed), V(all), V(own), V(none).
+            suggest routers, if it would change what the routers forward now, or if their firewall cannot be tried on a copy. One of V(auto),
+            V(routed), V(all), V(own), V(none).
           type: str
           default: "auto"
         node_pods:
