@@ -25,8 +25,11 @@ _GENERATION_ID = 1
 # The request for rules, and their attributes. An expression has a name and data, and a counter's data has the packets.
 _GET_RULES = 0xA07
 _INET = bytes((1, 0, 0, 0))
-_TABLE, _CHAIN, _EXPRESSIONS = 1, 2, 4
-_NAME, _DATA = 1, 2
+_TABLE = 1
+_CHAIN = 2
+_EXPRESSIONS = 4
+_NAME = 1
+_DATA = 2
 _PACKETS = 2
 _LISTER = """
 import ctypes, sys
