@@ -161,6 +161,6 @@ def with_many_customers() -> list[Measure]:
     for role in many:
         title = f"idle {role} with {_MANY:,} customers: share of a core"
         ours, control = (_total(usage[role], "percent", "%") for usage in (many, few))
-        measures.append(Measure(title, f"with {_FEW}", ours, control, _MANY_BUDGET))
-        measures += _by_unit(many[role], few[role], f"with {_FEW}")
+        measures.append(Measure(title, f"{_FEW} customers", ours, control, _MANY_BUDGET))
+        measures += _by_unit(many[role], few[role], f"{_FEW} customers")
     return measures

@@ -2,7 +2,9 @@
 """The node's configuration, and a validating reader for the JSON files that the playbook writes."""
 
 import json
+import os
 import re
+import time
 from types import MappingProxyType
 from typing import Any, Callable, Dict, List, Mapping, NamedTuple, Optional, Tuple
 
@@ -10,6 +12,7 @@ from cloudvip.base.model import Group
 
 CONFIG_FILE = "/etc/cloudvip/config.json"
 CHECKS_FILE = "/etc/cloudvip/checks.json"
+_SETTLING_SECONDS = 2
 _GROUP_NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9_.-]*\Z")
 _MAC = re.compile(r"[0-9a-f]{2}(:[0-9a-f]{2}){5}\Z")
 
@@ -215,6 +218,17 @@ def read_bytes(path: str) -> bytes:
             return stream.read()
     except OSError as error:
         raise ConfigError(f"{path}: {error.strerror}; the playbook writes it") from error
+
+
+def stamp_of(path: str) -> Tuple[int, ...]:
+    """Return a value that changes with a file's content. It is empty if the file is missing, or has just changed."""
+    try:
+        found = os.stat(path)
+    except OSError:
+        return ()
+    # The kernel's timestamps are coarse, so a second change at once might get the same one.
+    is_settled = abs(time.time() - found.st_ctime) > _SETTLING_SECONDS
+    return (found.st_ino, found.st_size, found.st_ctime_ns) if is_settled else ()
 
 
 def decode(content: bytes, path: str) -> Any:

@@ -2,11 +2,11 @@
 """This node as the operations on its VIP groups see it: its configuration, state, interfaces, cloud and log."""
 
 import contextlib
-from typing import TYPE_CHECKING, Any, Callable, Dict, List, Optional, Sequence, Set, Tuple
+from typing import TYPE_CHECKING, Any, Callable, Dict, List, NamedTuple, Optional, Sequence, Set, Tuple
 
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.comparison import Situation
-from cloudvip.base.config import CHECKS_FILE, CONFIG_FILE, Config, ConfigError, decode, read_bytes
+from cloudvip.base.config import CHECKS_FILE, CONFIG_FILE, Config, ConfigError, decode, read_bytes, stamp_of
 from cloudvip.base.fitness import Fitness
 from cloudvip.base.log import Log
 from cloudvip.base.model import Cause, Group, Operation, Presence, Result
@@ -27,6 +27,12 @@ if TYPE_CHECKING:
 PROBE_SECONDS = 10.0
 # How long new VIPs are announced to the neighbours.
 ANNOUNCE_SECONDS = 5.0
+
+
+class _ReadConfig(NamedTuple):
+    stamp: Tuple[int, ...]
+    content: bytes
+    config: Config
 
 
 class LocalNode:
@@ -54,7 +60,7 @@ class LocalNode:
         self.maintenance = Maintenance(self.state, self.durable)
         self.withheld = Withheld(self.state, self.clock)
         self._connect = connect
-        self._config: Optional[Tuple[bytes, Config]] = None
+        self._config: Optional[_ReadConfig] = None
         # Seconds for which this node may freeze before an operation stops sending requests: see StallGuard.
         self.stall_limit = 1.0
         # The reason that the history records for claims and releases, if the caller knows one.
@@ -71,12 +77,18 @@ class LocalNode:
         # Lazy import, here and in cloud(): the monitor of a held group runs every few seconds, and needs no cloud.
         from cloudvip.core.config_file import parse
 
-        # Compare the bytes: the services call this many times a second, and a router's file may have megabytes.
-        content = read_bytes(self.config_file)
+        # The services call this many times a second, and a router's file may have megabytes.
+        stamp = stamp_of(self.config_file)
         known = self._config
-        if known is None or known[0] != content:
-            known = self._config = content, parse(decode(content, self.config_file), self.config_file)
-        return known[1]
+        if known and stamp and known.stamp == stamp:
+            return known.config
+        content = read_bytes(self.config_file)
+        if known and known.content == content:
+            config = known.config
+        else:
+            config = parse(decode(content, self.config_file), self.config_file)
+        self._config = _ReadConfig(stamp, content, config)
+        return config
 
     def readable_config(self) -> Optional[Config]:
         """Return config(), or None if the configuration is missing or broken."""
