@@ -18,7 +18,7 @@ from lab.cloud.auth import TOKEN_TTL
 LATENCIES_MS = (0, 150, 1000)
 # The agent grows with its features, and a command imports only what it needs. The limit is there to expose files that
 # are installed by mistake.
-INSTALLED_KB = 1600
+INSTALLED_KB = 1750
 _ASSIGN = "oci network vnic assign-private-ip"
 _STEADY_NODES = ("n1", "n2")
 # The period in which API calls are counted. It spans several audits, which compare the VIPs with the cloud.

@@ -101,7 +101,9 @@ def test_threads_and_child_processes_start_only_where_their_exceptions_are_repor
         files = PACKAGE.parent.rglob("*.py")
         return {file.name for file in files if re.search(pattern, file.read_text())}
 
-    assert having(r"\b(Thread|Timer|ThreadPoolExecutor)\(") == {"crash.py"}
+    assert having(r"\b(Thread|Timer)\(") == {"crash.py"}
+    # The caller of this one waits for each result, which raises the thread's exception.
+    assert having(r"\bThreadPoolExecutor\(") == {"snapshot.py"}
     assert having(r"\bos\.fork\(") == {"background.py", "checks.py", "process.py"}
 
 

@@ -33,6 +33,7 @@ class FakeMover(Mover):
     def __init__(self, result: Result) -> None:
         self.result, self.netdev = result, Netdev()
         self.config_file = self.checks_file = "/nonexistent"
+        self._config = None
         self.asked: list[tuple[object, ...]] = []
 
     def _answer(self, *asked: object) -> Result:
