@@ -197,7 +197,7 @@ def _without_gain(holder: Fitness, peer: Fitness) -> PeerObjection:
     if shortfall(holder, peer) & holder.grave_defects:
         return PeerObjection(f"has not shown that it would serve more: {peer.reason}")
     if _gain(holder, peer):
-        return PeerObjection("would only serve single ports or networks more, which is no reason for a move")
+        return PeerObjection("would only open single ports or networks, which is no reason for a move")
     return PeerObjection("would serve no more")
 
 
