@@ -6,6 +6,7 @@ from __future__ import annotations
 import contextlib
 import json
 import os
+import shlex
 import signal
 import subprocess
 import sys
@@ -151,6 +152,11 @@ class Network:
     def cloudvip(self, node: str, *arguments: str) -> subprocess.CompletedProcess[str]:
         """Run the command `cloudvip` on a node."""
         return self.run(node, sys.executable, "-c", PROGRAM, str(self.directory / node), "cloudvip", *arguments)
+
+    def paste(self, node: str, remedy: str) -> subprocess.CompletedProcess[str]:
+        """Run a remedy in a node's shell, which knows the command `cloudvip`."""
+        program = shlex.join([sys.executable, "-c", PROGRAM, str(self.directory / node), "cloudvip"])
+        return self.run(node, "sh", "-c", f'cloudvip() {{ {program} "$@"; }}; {remedy}')
 
     @contextmanager
     def service(self, node: str, *arguments: str) -> Iterator[None]:

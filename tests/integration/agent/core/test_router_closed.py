@@ -283,7 +283,7 @@ def test_doctor_reports_each_cause_that_stops_the_kernel_from_forwarding(router,
     finding, *_ = forwarding(router)
 
     assert (finding["level"], finding["kind"]) == ("failure", "not forwarding")
-    router.machines.run("n1", "sh", "-c", finding["remedy"])
+    router.machines.paste("n1", finding["remedy"])
     assert bool(router.source_seen("n3", "172.16.1.1")) is is_mended
 
 
