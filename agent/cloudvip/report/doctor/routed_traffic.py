@@ -305,9 +305,9 @@ class _Examination:
                 yield self._drops_all([name], text, PLAYBOOK)
 
     def _cut_off(self, dropped: Sequence[_Flow]) -> Iterator[Finding]:
-        """Report the interfaces of which no flow passes."""
-        open_ones = {flow.place.interface for flow in self._flows if flow not in self._dropped}
-        names = sorted({flow.place.interface for flow in dropped} - open_ones - self._forwarding())
+        """Report the interfaces of which no flow passes. One without a route says nothing in their favour."""
+        undecided = {flow.place.interface for flow in self._flows if self._judged[flow.traffic].result == UNDECIDED}
+        names = sorted({flow.place.interface for flow in dropped} - undecided - self._forwarding())
         if names:
             of_first = [flow for flow in dropped if flow.place.interface == names[0]]
             rule = self._dropped[of_first[0]]
