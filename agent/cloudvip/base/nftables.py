@@ -4,13 +4,12 @@
 import ctypes
 import re
 import socket
-import struct
 import sys
 from typing import Optional
 
 from cloudvip.base import process
-from cloudvip.base.netcopy import messages
-from cloudvip.base.netlink import NETLINK_NETFILTER, attributes
+from cloudvip.base.netcopy import messages, tables
+from cloudvip.base.netlink import NETLINK_NETFILTER
 from cloudvip.base.process import ProcessError
 
 # Output flags. TERSE omits the elements of named sets, and STATELESS the values of counters.
@@ -18,11 +17,7 @@ STATELESS = 1 << 2
 HANDLES = 1 << 3
 JSON = 1 << 4
 TERSE = 1 << 11
-# From the kernel's nf_tables.h: the request for the ruleset's generation, its answer, and the attribute of the number.
-_GET_GENERATION = 0xA10
-_NEW_GENERATION = 0xA0F
-_GENERATION_ID = 1
-# The request for rules, and their attributes. An expression has a name and data, and a counter's data has the packets.
+# From the kernel's nf_tables.h: the request for rules, and the attributes of a rule, an expression and a counter.
 _GET_RULES = 0xA07
 _INET = bytes((1, 0, 0, 0))
 _TABLE = 1
@@ -98,15 +93,10 @@ def listed_rule(listing: str, handle: int) -> str:
 def generation() -> Optional[int]:
     """Return the number that the kernel raises with every change of any table; None if it does not tell."""
     try:
-        with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, NETLINK_NETFILTER) as channel:
-            channel.settimeout(10)
-            channel.send(struct.pack("=IHHII4x", 20, _GET_GENERATION, 1, 0, 0))
-            answer = channel.recv(4096)
+        number = tables.generation()
     except OSError:
         return None
-    if struct.unpack_from("=IH", answer)[1] != _NEW_GENERATION:
-        return None
-    return int.from_bytes(attributes(answer[20:])[_GENERATION_ID][4:], "big")
+    return messages.as_number(number) if number else None
 
 
 def counted_packets(inet_table: str, chain: str) -> int:
