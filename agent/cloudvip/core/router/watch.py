@@ -22,8 +22,8 @@ from cloudvip.core.router.settings import routing_of
 _PAUSE = 0.5
 # Seconds between polls for the changes that cause no event.
 _POLL = 5.0
-# Seconds between repairs if nothing seems to have changed, as often as those of cloudvip-interfaces.timer.
-_SAFETY_NET = 300.0
+# Seconds between repairs if nothing seems to have changed.
+_SAFETY_NET = 120.0
 _ERRORS = (ConfigError, NetdevError, process.ProcessError, OSError)
 
 

@@ -53,4 +53,4 @@ def test_an_idle_service_repairs_rarely_but_soon_after_a_change_that_causes_no_e
         "limit": lambda: monkeypatch.setattr(watch, "sysctl", lambda _: "1"),
     }
 
-    assert pauses(meanwhile=changes[change]) == [302.5, 5.5, 302.5]
+    assert pauses(meanwhile=changes[change]) == [121, 5.5, 121]
